@@ -11,6 +11,7 @@ import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
 import { formatLocation } from "./report/step-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
 import { isAboutHeldTimer } from "./run/held-timers.ts";
+import { findShortfall } from "./search/shortfall.ts";
 import type { Scenario } from "./world.ts";
 
 /**
@@ -64,21 +65,6 @@ export const assertNoViolation = (
     if (shortfall !== undefined) throw new Error(`${shortfall}\n${scenarioText(result)}`);
     printCaveats(result);
   });
-
-const findShortfall = ({
-  schedules,
-  cut,
-  stoppedBy,
-  witnesses = {},
-}: ScenarioResult): string | undefined => {
-  if (stoppedBy === "interrupted" || stoppedBy === "memory")
-    return "The search stopped before it had used its budget.";
-  if (schedules === 0) return "The budget was too small for a single schedule.";
-  if (cut > 0) return "Some schedules were cut off before their end. Raise the option steps.";
-  return Object.values(witnesses).includes(false)
-    ? "A witness was not reached within the budget."
-    : undefined;
-};
 
 const createError = (result: ScenarioResult): Error => {
   const error = new Error(scenarioText(result));

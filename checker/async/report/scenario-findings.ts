@@ -7,15 +7,22 @@ import type { ResultSummary } from "../../report/last-line.ts";
 import type { ScenarioResult, SourceLocation } from "../result.ts";
 import { formatFailure, formatSteps } from "./scenario-text.ts";
 
+export interface ScenarioSummary extends ResultSummary {
+  /** Whether the scenario's option `expect` accepts its `incomplete` verdict. */
+  readonly isAccepted?: boolean;
+}
+
 export const summarizeScenario = ({
   target,
   verdict,
   states,
   seconds,
-}: ScenarioResult): ResultSummary => ({
+  isAsExpected,
+}: ScenarioResult): ScenarioSummary => ({
   target,
   verdict,
-  expected: "verified",
+  expected: isAsExpected ? verdict : "verified",
+  isAccepted: isAsExpected === true,
   states,
   seconds,
   properties: {},
@@ -25,11 +32,11 @@ export const summarizeScenario = ({
 
 /** `file` exports the scenario. Locations are relative to `root`. */
 export const collectScenarioFindings = (
-  { target, verdict, message = "", counterexample }: ScenarioResult,
+  { target, verdict, message = "", counterexample, isAsExpected }: ScenarioResult,
   file: string,
   root: string,
 ): CiFinding[] => {
-  if (verdict === "verified") return [];
+  if (verdict === "verified" || isAsExpected) return [];
   const at = relocate(counterexample?.at, root) ?? relocate({ file, line: 1 }, root);
   const [headline, ...details] = message.split("\n");
   const explanation =

@@ -46,7 +46,11 @@ export const startProcess = (
 };
 
 /** The process's promises never settle after this, so not even its `finally` blocks run. */
-export const crashProcess = (simulation: Simulation, actor: Actor): void => {
+export const crashProcess = (
+  simulation: Simulation,
+  actor: Actor,
+  restarts = actor.process?.options.crash === "restart",
+): void => {
   actor.isDead = true;
   actor.isBusy = false;
   actor.timers = [];
@@ -57,7 +61,7 @@ export const crashProcess = (simulation: Simulation, actor: Actor): void => {
   for (const abandon of actor.serving) abandon();
   actor.serving.clear();
   for (const disconnect of actor.connections.values()) disconnect();
-  if (actor.process?.options.crash !== "restart") return;
+  if (!restarts || actor.process === undefined) return;
   // The history continues, because the scenario may still read what the old life wrote.
   const next = new Actor(simulation, actor.name, `${actor.id}'`, actor.history);
   next.skewMs = actor.skewMs;

@@ -126,3 +126,36 @@ export const idle = scenario(() => { console.assert(followed); }, { randomSchedu
     expect(await runCli(project, "check", ...target)).toMatchObject({ status: 0, stderr: "" });
   },
 );
+
+const NODES = `import { scenario } from "${entry}"; // "quorate/async"
+const ping = (isBroken, options) => scenario(async (world) => {
+  const got = [];
+  const nodes = world.nodes({
+    names: ["left", "right", "idle"],
+    start: ({ send }) => ({ send, receive: (message) => isBroken || got.push(message) }),
+  });
+  nodes.request("left", ({ send }) => send("right", "ping"));
+  await nodes.eventually("arrives", () => got.length === 1, 100);
+}, options);
+export const expected = ping(false, { expect: "no violation" });
+export const unexpected = ping(false, { exhaustive: false });
+export const cut = ping(false, { expect: "no violation", steps: 2 });
+export const broken = ping(true, { expect: "no violation" });
+`;
+
+test.each([
+  ["expected", 0, "incomplete"],
+  ["unexpected", 3, "incomplete"],
+  ["cut", 3, "incomplete"],
+  ["broken", 1, "violated"],
+])("the random schedules of the nodes '%s' exit with %i", async (name, expected, verdict) => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, "nodes.scenario.mjs"), NODES);
+  const args = [`nodes.scenario.mjs#${name}`, "--html", "trace.html", "--reporter", "github"];
+  const { status, stdout, stderr } = await runCli(folder, "check", ...args);
+  expect([status, stdout]).toEqual([expected, expect.stringContaining(`${verdict} nodes/${name}`)]);
+  expect(/^::(error|warning)/m.test(stdout + stderr)).toBe(expected !== 0);
+  if (verdict !== "violated") return;
+  const page = readFileSync(join(folder, "trace.html"), "utf8");
+  for (const node of ["left", "right", "idle"]) expect(page).toContain(`{"name":"${node}","at":`);
+});

@@ -1,0 +1,100 @@
+// The interface of `world.nodes`.
+
+import type { AnySpec } from "../../specs/language/index.ts";
+import type { Remote } from "./remote-type.ts";
+
+/** A message or a stored value. Its type is the user's own. */
+// biome-ignore lint/suspicious/noExplicitAny: a handler declares its own type of message.
+type Data = any;
+
+/** The store that a node gets by default. It keeps copies of the values. */
+export interface KeyValueStore {
+  /** Resolves with undefined if the key has no value. */
+  get(key: string): Promise<Data>;
+  set(key: string, value: unknown): Promise<void>;
+  delete(key: string): Promise<void>;
+}
+
+/** What a node is given each time that it starts. */
+export interface NodeContext<Store = KeyValueStore> {
+  /** The node's own name. */
+  readonly name: string;
+  /** Sends a copy of a message. The sender never learns of a loss. */
+  readonly send: (to: string, message: unknown) => void;
+  /**
+   * Sends a message, and resolves with the result of the other node's `receive`, which counts as a
+   * message too. After a loss or a crash, it rejects with the code `ETIMEDOUT`.
+   */
+  readonly call: (to: string, message: unknown) => Promise<Data>;
+  /** The node's storage, which outlives its crashes. Other steps can happen during each call. */
+  readonly store: Remote<Store>;
+}
+
+/** One life of a node, from its start to its crash. It may have further members, for the scenario. */
+export interface RunningNode {
+  /** Handles a message. Its result is the reply to a `call`. */
+  receive(message: Data, from: string): unknown;
+  /**
+   * Returns the node's part of the design's state, by variable. For a map of nodes, give only this
+   * node's entry, as in `{ server: { term: 2 } }`. Fields that are left out are not compared.
+   */
+  view?(): object;
+}
+
+/** The way that a message takes. */
+export interface MessageRoute {
+  /** The name of the sender. */
+  readonly from: string;
+  /** The name of the receiver. */
+  readonly to: string;
+  /** For the reply to a `call`, the message that it answers. */
+  readonly request?: Data;
+}
+
+/** The spec that nodes are compared with. */
+export interface NodesDesign {
+  /** The function that returns the spec. Its handlers take messages as parameters. */
+  readonly spec: (constants: Data) => AnySpec;
+  /** They must cover a whole run. As for `follow`, a list of names stands for a number of ids. */
+  readonly constants?: Readonly<Record<string, unknown>>;
+  /** Your names for ids whose number is not a constant, such as `{ server: ["a", "b"] }`. */
+  readonly names?: Readonly<Record<string, readonly string[]>>;
+  /**
+   * Returns the design's form of a message, a list if the code batches several, or undefined if the
+   * design leaves it out. `from` and `to` are added. By default a message stays as it is.
+   */
+  readonly message?: (message: Data, route: MessageRoute) => unknown;
+}
+
+/** The options of `world.nodes`. */
+export interface NodesOptions<Node, Store = KeyValueStore> {
+  /** The names of the nodes. With a design, they are its ids, such as `server1`. */
+  readonly names: readonly string[];
+  /** Starts or restarts a node. It receives nothing until this has returned. */
+  readonly start: (context: NodeContext<Store>) => Node | Promise<Node>;
+  /** Creates a node's storage, once for all of its lives (default: a `KeyValueStore`). */
+  readonly store?: (name: string) => Store;
+  /** The spec to compare every step with. */
+  readonly design?: NodesDesign;
+  /** Whether each link keeps its order. By default it does if the design's network is `ordered`. */
+  readonly ordered?: boolean;
+  /** How many nodes may stay down for good after the fault `crash` (default: 0). */
+  readonly maxDown?: number;
+  /** The nodes that may stay down (default: all). */
+  readonly mayStayDown?: readonly string[];
+  /** The nodes that may crash and restart (default: all, unless they never recover in the design). */
+  readonly mayRestart?: readonly string[];
+}
+
+/** The result of `world.nodes`. */
+export interface Nodes<Node> {
+  /** What `start` has returned for each node that is up. Read it, but act only through `request`. */
+  readonly running: Readonly<Record<string, Node>>;
+  /** Runs a client's request within a node, after any other steps. A node that stays down drops it. */
+  request(name: string, work: (node: Node) => unknown): void;
+  /**
+   * Ends all faults, and waits like `world.settled(ms)`. It is a violation unless `holds` is true
+   * then. Nodes that have stayed down do not come back.
+   */
+  eventually(name: string, holds: () => boolean, ms: number): Promise<void>;
+}

@@ -1,0 +1,93 @@
+// Records what a run of nodes has compared with their design, so that a pass can say what it has not.
+
+import { summarizeFields } from "../../conform/coverage-gaps.ts";
+import { listUncheckedProperties } from "../../conform/followed-model.ts";
+import type { Candidate } from "../../conform/messages/candidate.ts";
+import type { NodeStep } from "../../conform/messages/node-step.ts";
+import type { RunInvariants } from "../../conform/messages/run-invariants.ts";
+import { listFields, type StatePart } from "../../conform/state-parts.ts";
+import type { NodeCoverage } from "../run/coverage.ts";
+import type { Simulation } from "../run/simulation.ts";
+import type { Design } from "./design.ts";
+
+export class DesignCoverage {
+  readonly #totals: NodeCoverage;
+  /** Whether each action has been taken, in any run of the search. */
+  readonly #taken: Map<string, boolean>;
+  #invariants: RunInvariants | undefined;
+
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly design: Design,
+  ) {
+    const { model, moves } = design;
+    const { nodes, specActions } = simulation.coverage;
+    this.#totals = nodes!;
+    this.#totals.design = model.target;
+    const actions = model.actions.filter((action) => !moves.isNetworkFault(action));
+    this.#taken =
+      specActions.get(model.target) ?? new Map(actions.map(({ name }) => [name, false]));
+    specActions.set(model.target, this.#taken);
+
+    const properties = listUncheckedProperties(model.instance);
+    if (properties.length > 0)
+      this.#totals.notChecked.add(
+        `the design's properties that are no invariants: ${properties.join(", ")}`,
+      );
+    this.#compareFaults();
+  }
+
+  #compareFaults(): void {
+    const { simulation, design } = this;
+    const { faults } = simulation.options;
+    for (const fault of ["lose", "duplicate", "partition"] as const) {
+      const isInDesign = design.networkFaults.includes(fault);
+      const missing = fault === "duplicate" ? "duplicates" : "loses";
+      if (faults[fault] && !isInDesign)
+        simulation.warn(
+          `no message between nodes suffers the fault ${fault}, because the design has no ${missing}(network)`,
+        );
+      else if (!faults[fault] && isInDesign && fault !== "partition")
+        this.#totals.notChecked.add(
+          `the fault ${fault}, which the design has (see the option faults)`,
+        );
+    }
+  }
+
+  /** `memory` is the part of the nodes' state that no view shows. */
+  begin(memory: readonly StatePart[], invariants: RunInvariants): void {
+    const { model } = this.design;
+    const unseen = [...new Set(memory.flatMap(listFields))];
+    this.simulation.coverage.specFields.set(model.target, { model, unseen });
+    this.#invariants = invariants;
+  }
+
+  noteSkippedMessage(message: unknown): void {
+    const { type } = Object(message);
+    const subject = typeof type === "string" ? `messages of type ${type}` : "the messages";
+    this.#totals.notChecked.add(`${subject} for which design.message returns nothing`);
+  }
+
+  noteStep(step: NodeStep, { moves, resent }: Candidate): void {
+    const { simulation, design } = this;
+    // A timer or a start that does nothing would only make the count look better.
+    if (moves.length + step.received.length + step.sent.length === 0) return;
+    this.#totals.comparedSteps++;
+    const checksInvariants = this.#invariants!.unchecked.size < design.model.invariants.length;
+    if (step.defersInvariants && checksInvariants) this.#totals.deferredSteps++;
+    for (const { action } of moves) this.#taken.set(action.name, true);
+    if (design.networkFaults.includes("duplicate")) return;
+    for (const { value } of resent)
+      simulation.assume(
+        `a second ${value.type} is harmless: the code sends it again, but the design was checked without duplicates`,
+        {},
+      );
+  }
+
+  finishRun(): void {
+    const { unchecked, neededParts } = this.#invariants!;
+    if (unchecked.size === 0) return;
+    const fields = summarizeFields(this.design.model, [...neededParts].flatMap(listFields));
+    for (const name of unchecked) this.#totals.uncheckedInvariants.set(name, fields);
+  }
+}

@@ -1,0 +1,279 @@
+// Compares the nodes of one run with their design. It collects their events (held-step.ts), reads
+// their views (node-view.ts), and gives each finished step to the message follower.
+
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { getInitialStates } from "../../conform/followed-model.ts";
+import { MessageFollower } from "../../conform/messages/message-follower.ts";
+import type { NodeStep } from "../../conform/messages/node-step.ts";
+import { listOmissions } from "../../conform/messages/omissions.ts";
+import { RunInvariants } from "../../conform/messages/run-invariants.ts";
+import { ForeignMessageError, type SpecMessage } from "../../conform/messages/spec-messages.ts";
+import {
+  listMismatches,
+  type ObservedPart,
+  observePart,
+  readActualValue,
+} from "../../conform/observation.ts";
+import { getStateParts } from "../../conform/tracker.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { describeOmissions, formatMove } from "../../report/node-step-text.ts";
+import type { MessageRoute } from "../node-types.ts";
+import type { Failure } from "../result.ts";
+import { describeError } from "../run/observer.ts";
+import type { Simulation } from "../run/simulation.ts";
+import { runOutside } from "../sandbox/host.ts";
+import type { Design } from "./design.ts";
+import { DesignCoverage } from "./design-coverage.ts";
+import { describeForeignMessage, describeMismatch } from "./design-failures.ts";
+import { HeldStep, type Trigger } from "./held-step.ts";
+import { checkIgnoredMessages } from "./ignored-messages.ts";
+import { listHiddenParts, readNodeView } from "./node-view.ts";
+import { findOrderViolation } from "./ordered-messages.ts";
+
+export class DesignLink {
+  readonly #coverage: DesignCoverage;
+  readonly #held = new Map<string, HeldStep>();
+  /** The first steps wait here until every node has shown a view. */
+  readonly #finished: { step: HeldStep; view: ObservedPart[] }[] = [];
+  readonly #views = new Map<string, ObservedPart[]>();
+  readonly #typesSentToSelf = new Set<string>();
+  /** For each node, its latest step that a crash has cut in two. */
+  readonly #interrupted = new Map<string, HeldStep>();
+  #follower: MessageFollower | undefined;
+  #hidesState = false;
+
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly design: Design,
+  ) {
+    this.#coverage = new DesignCoverage(simulation, design);
+    simulation.finalChecks.push(() => this.#guard(() => this.#finishRun()));
+  }
+
+  noteTrigger(node: string, trigger: Trigger): void {
+    this.#hold(node).triggers.add(trigger);
+  }
+
+  noteReceived(message: unknown, route: MessageRoute): void {
+    this.#hold(route.to).received.push(...this.#translate(message, route));
+  }
+
+  noteSent(message: unknown, route: MessageRoute): void {
+    for (const one of this.#translate(message, route)) {
+      this.#hold(route.from).sent.push(one);
+      this.design.moves.addToPool(one);
+      if (route.from === route.to) this.#typesSentToSelf.add(one.value.type);
+    }
+  }
+
+  noteStoreCall(node: string, call: string): void {
+    const step = this.#held.get(node);
+    if (step !== undefined && !step.triggers.has("starts")) step.lastStoreCall = call;
+  }
+
+  noteCrash(node: string, restarts: boolean): void {
+    const step = this.#hold(node);
+    step.crash = restarts ? "restarts" : "stays down";
+    step.sentBeforeCrash = step.sent.length;
+    if (restarts) this.#interrupted.set(node, step);
+    else this.#guard(() => this.#followLastStep(step));
+  }
+
+  /** Call it when a node waits for nothing but other nodes and timeouts. */
+  finishStep(node: string, getView: () => unknown): void {
+    const step = this.#hold(node);
+    this.#held.delete(node);
+    this.#guard(() => {
+      const view = readNodeView(this.design, node, getView());
+      this.#finished.push({ step, view });
+      if (!this.#views.has(node)) this.#views.set(node, view);
+      if (this.#views.size < this.design.nodes.length) return;
+      this.#follower ??= runOutside(() => this.#begin());
+      for (const finished of this.#finished.splice(0)) this.#compare(finished.step, finished.view);
+    });
+  }
+
+  /** A stall is explained by what a node has not sent since its last request, so this counts as one. */
+  noteEndOfFaults(): void {
+    const empty = { cause: "request", received: [], sent: [], hasChanged: false } as const;
+    const rest = { shown: this.#show(), defersInvariants: true, describe: () => "" };
+    for (const node of this.#follower ? this.design.nodes : [])
+      this.#guard(() => runOutside(() => this.#follower!.follow({ ...empty, ...rest, node })));
+  }
+
+  checkOrder(): void {
+    const follower = this.#follower;
+    if (follower === undefined || !this.design.isOrdered) return;
+    const failure = runOutside(() => findOrderViolation(follower));
+    if (failure !== undefined) this.#fail(failure);
+  }
+
+  /** Lists what the design would have done, and the code has not. Only a traced run needs that. */
+  explainStall(): string[] {
+    const follower = this.#follower;
+    if (follower === undefined || !this.simulation.options.isTraced) return [];
+    const isUp = (node: string) => !this.simulation.getActor(node).isDead;
+    const omissions = runOutside(() => listOmissions(follower, isUp));
+    return this.design.ids.rename(describeOmissions(omissions));
+  }
+
+  #hold(node: string): HeldStep {
+    if (!this.#held.has(node)) this.#held.set(node, new HeldStep(node));
+    return this.#held.get(node)!;
+  }
+
+  #fail({ kind, message }: Failure): void {
+    const { simulation, design } = this;
+    simulation.fail({ kind, message: design.ids.rename(message) }, simulation.locate());
+  }
+
+  /** An error of a view or of the design is no bug of the node, which must not catch it either. */
+  #guard(work: () => void): void {
+    try {
+      if (this.simulation.failure === undefined) work();
+    } catch (error) {
+      const problem = describeError(error);
+      const cause = error instanceof SpecError ? "" : "a view or design.message threw: ";
+      this.#fail({ kind: "invalid", message: `world.nodes: ${cause}${problem}` });
+    }
+  }
+
+  #translate(message: unknown, route: MessageRoute): SpecMessage[] {
+    let translated: SpecMessage[] = [];
+    this.#guard(() => {
+      try {
+        translated = this.design.translate(message, route);
+        if (translated.length === 0) this.#coverage.noteSkippedMessage(message);
+      } catch (error) {
+        if (!(error instanceof ForeignMessageError)) throw error;
+        this.#fail(describeForeignMessage(error, message, route));
+      }
+    });
+    return translated;
+  }
+
+  #show(): NodeStep["shown"] {
+    return { key: "", leaves: this.design.nodes.flatMap((node) => this.#views.get(node)!) };
+  }
+
+  /** Replaces the values of a node's view by those of a state of the design. */
+  #resetView(node: string, leaves: readonly ObservedPart[], state: PlainState): void {
+    const reset = (leaf: ObservedPart) => observePart(leaf.part, readActualValue(leaf, state));
+    this.#views.set(node, leaves.map(reset));
+  }
+
+  #begin(): MessageFollower {
+    const { model, moves, nodes } = this.design;
+    const shown = this.#show();
+    const parts = shown.leaves.map(({ part }) => part);
+    const shared = parts.find((part, index) => parts.indexOf(part) < index);
+    if (shared !== undefined)
+      throw new SpecError(
+        `several views show ${shared.path}. Show it only in the node that has it.`,
+      );
+
+    const hidden = listHiddenParts(getStateParts(model), shown.leaves);
+    const memory = hidden.filter(({ schema }) => schema.kind !== "network");
+    const invariants = new RunInvariants(model, hidden);
+    this.#hidesState = memory.length > 0;
+    this.#coverage.begin(memory, invariants);
+    const follower = new MessageFollower(moves, {
+      nodes,
+      invariants,
+      showsMemory: () => true,
+      allowsResends: true,
+      hidesState: this.#hidesState,
+      needsAllArguments: false,
+      isHasty: false,
+    });
+    if (follower.begin(shown)) return follower;
+
+    // A node has changed its state while it started. That is its first step, from the nearest start.
+    const countMismatches = (state: PlainState) => listMismatches(shown, state).length;
+    const nearest = getInitialStates(model).reduce((best, state) =>
+      countMismatches(state) < countMismatches(best) ? state : best,
+    );
+    for (const [node, view] of this.#views) this.#resetView(node, view, nearest);
+    follower.begin(this.#show());
+    return follower;
+  }
+
+  #compare(step: HeldStep, view: ObservedPart[]): void {
+    const before = this.#views.get(step.node)!;
+    if (view.length !== before.length || view.some(({ part }, i) => part !== before[i].part))
+      throw new SpecError(
+        `the view of ${step.node} must always have the same fields. Use null for an absent value.`,
+      );
+    const isShown =
+      step.received.length > 0 ||
+      step.isVisible ||
+      view.some(({ key }, i) => key !== before[i].key);
+    // A timer that shows nothing may still have been a timeout of the design, in the hidden state.
+    if (!isShown && !(this.#hidesState && step.mayTimeOut)) return;
+    this.#views.set(step.node, view);
+    this.#follow(step);
+  }
+
+  /**
+   * Nobody sees the state of a node that stays down. So the design only has to explain what it had
+   * sent, and then to crash. From there on, the node's view is the design's own.
+   */
+  #followLastStep(step: HeldStep): void {
+    const { node } = step;
+    const view = this.#views.get(node)!;
+    this.#held.delete(node);
+    if (step.sent.length === 0) step.received.length = 0;
+    this.#views.set(node, []);
+    this.#follow(step);
+    this.#resetView(node, view, this.#follower!.candidates[0].state);
+  }
+
+  #follow(held: HeldStep): void {
+    const { simulation, design } = this;
+    if (simulation.failure !== undefined) return;
+    const follower = this.#follower!;
+    const { node, cause, received, sent } = held;
+    const step: NodeStep = {
+      node,
+      cause,
+      received,
+      sent,
+      shown: this.#show(),
+      hasChanged: true,
+      typesSentToSelf: this.#typesSentToSelf,
+      excludedActions: design.listExcludedActions(held),
+      hasRestarted: held.crash === "restarts",
+      defersInvariants: [...this.#held.values()].some(({ isVisible }) => isVisible),
+      describe: () => held.describe(),
+    };
+    const mismatch = runOutside(() => follower.follow(step));
+    if (mismatch !== undefined) {
+      const interrupted = this.#hidesState || held.crash ? this.#interrupted.get(node) : undefined;
+      const { isTraced = false } = simulation.options;
+      const context = { design, follower, held, interrupted, isTraced };
+      this.#fail(runOutside(() => describeMismatch(mismatch, context)));
+      return;
+    }
+    const [candidate] = follower.candidates;
+    this.#coverage.noteStep(step, candidate);
+    if (!simulation.options.isTraced) return;
+    const notes = [
+      ...(candidate.lost.length > 0 ? ["as if lost"] : []),
+      ...candidate.moves.map(formatMove),
+    ];
+    if (notes.length > 0) simulation.addNote(design.ids.rename(`spec: ${notes.join(", ")}`));
+  }
+
+  #finishRun(): void {
+    for (const node of this.#held.keys())
+      this.simulation.warn(
+        `${node} still waits for a remote call when a schedule ends, so its last steps are not compared`,
+      );
+    const follower = this.#follower;
+    if (follower === undefined) return;
+    this.#coverage.finishRun();
+    this.checkOrder();
+    const failure = runOutside(() => checkIgnoredMessages(this.simulation, this.design, follower));
+    if (failure !== undefined) this.#fail(failure);
+  }
+}

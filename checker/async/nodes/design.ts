@@ -1,0 +1,131 @@
+// The design of a scenario's nodes: which faults it has, and its form of the code's messages.
+
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { requireSync } from "../../../specs/language/synchronous.ts";
+import { getFollowedModel } from "../../conform/followed-model.ts";
+import { IdNames } from "../../conform/id-names.ts";
+import { getFaultKind, hasFault } from "../../conform/messages/run-limits.ts";
+import { type SpecMessage, SpecMessages } from "../../conform/messages/spec-messages.ts";
+import { SpecMoves } from "../../conform/messages/spec-moves.ts";
+import { instantiate } from "../../follow/instantiate.ts";
+import { getParameterSchema, type Model, type ModelAction } from "../../model/definition/model.ts";
+import { isScalar, type Schema, type Untyped } from "../../model/schema/schema.ts";
+import { formatList } from "../../report/text-layout.ts";
+import type { MessageRoute, NodesDesign } from "../node-types.ts";
+import type { NetworkFault } from "../world.ts";
+
+/** What has happened to a node in one of its steps. */
+export interface StepEvents {
+  /** Whether it has had a reason to take a timeout: a timer, a failed call, a request or a start. */
+  readonly mayTimeOut: boolean;
+  readonly crash: "restarts" | "stays down" | undefined;
+}
+
+export class Design {
+  readonly model: Model;
+  readonly ids: IdNames;
+  readonly moves: SpecMoves;
+  readonly isOrdered: boolean;
+  /** The faults of the network with which the design was checked. The nodes get no others. */
+  readonly networkFaults: readonly NetworkFault[];
+  /** The built-in faults after which a process is down. */
+  readonly crashActions: readonly ModelAction[];
+  readonly #restartActions: readonly ModelAction[];
+  /** The ids that can send or receive a message. */
+  readonly #endpoints: readonly string[];
+  /** Whether `running` keeps a process down for good once it has crashed. */
+  readonly #neverRecovers: boolean;
+
+  constructor(
+    private readonly options: NodesDesign,
+    readonly nodes: readonly string[],
+  ) {
+    const { instance, names } = instantiate(options.spec, options.constants);
+    const model = getFollowedModel(instance);
+    if (!model.variables.some(({ schema }) => schema.kind === "network"))
+      throw new SpecError(
+        `no variable of ${model.target} is a network, so it has no messages to compare. Leave out design, and report its steps with follow.`,
+      );
+    this.model = model;
+    this.ids = new IdNames(model, { ...names, ...options.names });
+    this.moves = new SpecMoves(model, new SpecMessages(model, this.ids, nodes));
+
+    const { networks } = this.moves.messages;
+    this.isOrdered = networks.some(({ schema }) => schema.discipline === "ordered");
+    const shapes = networks.flatMap(({ schema }) => Object.values(schema.shapes));
+    const domains = new Set(shapes.flatMap(({ from, to }) => [from ?? [], to ?? []].flat()));
+    this.#endpoints = [...new Set([...domains].flatMap((domain) => this.listIds(domain)))];
+    const canLose = networks.some(({ name }) => hasFault(model, name, "loses"));
+    const canDuplicate = networks.some(({ name }) => hasFault(model, name, "duplicates"));
+    this.networkFaults = [
+      ...(canLose ? (["lose", "partition"] as const) : []),
+      ...(canDuplicate ? (["duplicate"] as const) : []),
+    ];
+    const { actions, spec } = model;
+    this.crashActions = actions.filter((action) => getFaultKind(model, action) === "crashes");
+    this.#restartActions = actions.filter((action) => getFaultKind(model, action) === "restarts");
+    this.#neverRecovers = "running" in spec && !actions.some(({ role }) => role === "recovery");
+  }
+
+  /** Whether the design says that this node, once it has crashed, never comes back. */
+  isCrashFinal(node: string): boolean {
+    const strikesNode = ({ parameters }: ModelAction) =>
+      this.listIds(getParameterSchema(parameters[0].source)).includes(node);
+    return (
+      this.#neverRecovers &&
+      this.crashActions.some(strikesNode) &&
+      !this.#restartActions.some(strikesNode)
+    );
+  }
+
+  /** Lists the actions that cannot explain a step, because their cause has not happened. */
+  listExcludedActions({ mayTimeOut, crash }: StepEvents): Set<ModelAction> {
+    const isExcluded = (action: ModelAction): boolean => {
+      if (action.role === "timeout") return !mayTimeOut;
+      if (action.role === "recovery") return crash === "stays down";
+      if (this.#restartActions.includes(action)) return crash !== "restarts";
+      if (!this.crashActions.includes(action)) return false;
+      return crash === undefined || (crash === "restarts" && this.#neverRecovers);
+    };
+    return new Set(this.moves.localActions.filter(isExcluded));
+  }
+
+  /** Lists the values of a domain by the user's names for them. */
+  listIds(domain: Schema): string[] {
+    return isScalar(domain)
+      ? domain.values.map((id) => String(this.ids.encodeKey(domain, id)))
+      : [];
+  }
+
+  /** Returns the design's form of a message. @throws ForeignMessageError if the design has none. */
+  translate(message: unknown, route: MessageRoute): SpecMessage[] {
+    const convert = this.options.message ?? ((same: unknown) => same);
+    const given: Untyped[] = [requireSync(convert(message, route), "design.message") ?? []].flat();
+    return given.map((one) => this.moves.messages.decode(this.#address(one, route)));
+  }
+
+  #address(message: Untyped, route: MessageRoute): unknown {
+    const { networks } = this.moves.messages;
+    const network = networks.find(({ schema }) => Object.hasOwn(schema.shapes, message?.type));
+    if (network === undefined) return message;
+    const addressed = { ...message };
+    for (const field of ["from", "to"] as const) {
+      const domain = network.schema.shapes[message.type][field];
+      if (domain !== undefined) addressed[field] ??= this.#findId(domain, route[field]);
+    }
+    return addressed;
+  }
+
+  /** If the design numbers its nodes, the node "2" is its 2. */
+  #findId(domain: Schema, node: string): unknown {
+    if (domain.kind === "range" && /^\d+$/.test(node)) return Number(node);
+    // A node of the wrong kind is a bug of the code, which `decode` reports.
+    if (this.#endpoints.includes(node)) return node;
+    throw createUnknownNodeError(node, this.#endpoints);
+  }
+}
+
+export const createUnknownNodeError = (node: string, ids: readonly string[]): SpecError =>
+  new SpecError(
+    `the design has no node ${node} here. Its ids are ${formatList(ids)}. Use those as names, or rename them with design.names.`,
+  );

@@ -1,0 +1,76 @@
+// Finds the messages that a node has ignored although the design acts on them, at the end of a run.
+//
+// No single step shows that, because the node may only have put the message off. If the design can
+// lose messages, ignoring one is as safe as a loss, so it gets a warning. Otherwise it is a violation,
+// once the node has no timer left that could take the message up.
+
+import { listAncestry } from "../../conform/messages/candidate.ts";
+import type { MessageFollower } from "../../conform/messages/message-follower.ts";
+import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
+import type { Move } from "../../conform/messages/spec-moves.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { formatMove, formatSpecMessage } from "../../report/node-step-text.ts";
+import type { Failure } from "../result.ts";
+import type { Simulation } from "../run/simulation.ts";
+import type { Design } from "./design.ts";
+
+interface IgnoredMessage {
+  readonly node: string;
+  readonly message: SpecMessage;
+  /** The design's state after the step that received it. */
+  readonly state: PlainState;
+  /** Whether that step has received other messages too. */
+  readonly hasOverlap: boolean;
+}
+
+const listIgnored = ({ history, candidates, moves }: MessageFollower): IgnoredMessage[] => {
+  const ancestry = listAncestry(candidates[0]);
+  const ignored = new Map<string, IgnoredMessage>();
+  const handled = new Set<string>();
+  for (const [index, { step }] of history.entries()) {
+    const { node } = step;
+    const { state, lost, moves: taken } = ancestry[index + 1];
+    const hasOverlap = step.received.length > 1;
+    for (const message of lost)
+      ignored.set(node + message.key, { node, message, state, hasOverlap });
+    for (const { key } of taken.flatMap((move) => moves.listHandled(move))) handled.add(node + key);
+    // A crash takes the messages that the node had queued.
+    if (step.cause === "crash")
+      for (const [key, one] of ignored) if (one.node === node) ignored.delete(key);
+  }
+  return [...ignored].flatMap(([key, one]) => (handled.has(key) ? [] : [one]));
+};
+
+/** Adds the warnings, and returns the violation if there is one. */
+export const checkIgnoredMessages = (
+  simulation: Simulation,
+  { model, moves, networkFaults }: Design,
+  follower: MessageFollower,
+): Failure | undefined => {
+  const findReaction = (state: PlainState, message: SpecMessage): Move | undefined =>
+    moves
+      .listHandlers(state, message, { getLikelyValues: () => new Set() })
+      .find((move) => move.state !== state || move.sent.length > 0);
+  const canLose = networkFaults.includes("lose");
+  const lastState = follower.candidates[0].state;
+  for (const { node, message, state, hasOverlap } of listIgnored(follower)) {
+    const reaction = findReaction(state, message);
+    if (reaction === undefined) continue;
+    const mayTakeItUp = simulation.getActor(node).timers.length > 0;
+    if (!canLose && !mayTakeItUp && findReaction(lastState, message) !== undefined) {
+      const lines = [
+        `${model.target} loses no messages, but a node ignores one`,
+        `${node} receives ${formatSpecMessage(message)}, and never takes the design's ${formatMove(reaction)}`,
+        ...(hasOverlap
+          ? ["Its handler overlapped with another, which may have undone its work."]
+          : []),
+      ];
+      return { kind: "violated", message: lines.join("\n") };
+    }
+    const consequence = canLose ? "that passes as a loss" : "the design loses no messages";
+    simulation.warn(
+      `a node ignores some ${message.value.type} on which the design's ${reaction.action.name} acts; ${consequence}`,
+    );
+  }
+  return undefined;
+};

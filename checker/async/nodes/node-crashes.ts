@@ -1,0 +1,55 @@
+// Offers the crashes of nodes. Each counts as the fault `crash`, and the node restarts or stays down.
+
+import type { NodesOptions } from "../node-types.ts";
+import type { Choice } from "../run/choice.ts";
+import type { Simulation } from "../run/simulation.ts";
+import type { Design } from "./design.ts";
+
+interface Crashes {
+  /** Whether every node has started once. Before that, a crash would have nothing to take. */
+  readonly haveAllStarted: () => boolean;
+  readonly countRunning: () => number;
+  readonly crash: (name: string, restarts: boolean) => void;
+}
+
+export const offerCrashes = (
+  simulation: Simulation,
+  options: Pick<NodesOptions<unknown>, "names" | "maxDown" | "mayStayDown" | "mayRestart">,
+  design: Design | undefined,
+  { haveAllStarted, countRunning, crash }: Crashes,
+): void => {
+  const { names, maxDown = 0, mayStayDown = names } = options;
+  const mayRestart = options.mayRestart ?? names.filter((name) => !design?.isCrashFinal(name));
+  const { notChecked } = simulation.coverage.nodes!;
+  if (!simulation.options.faults.crash) {
+    if (maxDown > 0) simulation.warn("no node stays down: maxDown needs faults: { crash: 1 }");
+    else notChecked.add("crashes (see the option faults)");
+    return;
+  }
+  if (maxDown === 0) notChecked.add("nodes that stay down (see the option maxDown)");
+  if (options.mayRestart === undefined && mayRestart.length < names.length)
+    notChecked.add("restarts of the nodes that never recover in the design");
+
+  // For the design's `crashes`, a node that is restarting is down too, and counts towards its limit.
+  const limitsRestarts = maxDown > 0 && design !== undefined && design.crashActions.length > 0;
+  simulation.faultSources.push((choices: Choice[]) => {
+    if (!haveAllStarted() || !simulation.canInject("crash")) return;
+    if (limitsRestarts && names.length - countRunning() >= maxDown) return;
+    const alive = names.filter((name) => !simulation.getActor(name).isDead);
+    const hasRoomToStayDown = names.length - alive.length < maxDown;
+    for (const name of alive) {
+      const { id } = simulation.getActor(name);
+      const offer = (suffix: string, text: string, restarts: boolean) =>
+        choices.push({
+          id: `${id}:${suffix}`,
+          text,
+          actor: name,
+          fault: "crash",
+          take: () => crash(name, restarts),
+        });
+      if (mayRestart.includes(name)) offer("crash", `CRASH: ${id} dies`, true);
+      if (hasRoomToStayDown && mayStayDown.includes(name))
+        offer("down", `CRASH: ${id} dies, and stays down`, false);
+    }
+  });
+};

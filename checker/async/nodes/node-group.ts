@@ -1,0 +1,220 @@
+// Runs the nodes of one schedule. Each is a process with a remote object for its messages and one
+// for its store, so the scenario's own faults, timers and shrinking apply.
+
+import type { NodeContext, NodesOptions, RunningNode } from "../node-types.ts";
+import type { Actor } from "../run/actor.ts";
+import { MUST_WAIT } from "../run/calls.ts";
+import { READY_MADE } from "../run/coverage.ts";
+import { crashProcess } from "../run/processes.ts";
+import type { Simulation } from "../run/simulation.ts";
+import type { Remote, World } from "../world.ts";
+import type { Design } from "./design.ts";
+import { DesignLink } from "./design-link.ts";
+import { offerCrashes } from "./node-crashes.ts";
+import { createKeyValueStore } from "./node-store.ts";
+
+/** A race needs two handlers at once. With many more, the design has too many orders to try. */
+const MAX_OVERLAP = 2;
+
+/** The remote object through which other nodes reach a node. */
+interface Port {
+  receive(message: unknown): Promise<void>;
+  answer(message: unknown): Promise<unknown>;
+}
+
+export class NodeGroup<Node extends RunningNode, Store extends object> {
+  readonly running: Record<string, Node> = {};
+  readonly link: DesignLink | undefined;
+  readonly #ports = new Map<string, Port>();
+  /** The nodes that have started at least once. */
+  readonly #started = new Set<string>();
+  /** For each life of a node, how many of its calls to other nodes are open. */
+  readonly #openPeerCalls = new Map<Actor, number>();
+  /** How many messages and requests each node has taken since it last waited for nothing. */
+  readonly #overlap = new Map<string, number>();
+
+  constructor(
+    private readonly world: World,
+    private readonly simulation: Simulation,
+    private readonly options: NodesOptions<Node, Store>,
+    private readonly design: Design | undefined,
+  ) {
+    this.link = design && new DesignLink(simulation, design);
+    for (const name of options.names) this.#ports.set(name, this.#createPort(name));
+    for (const name of options.names) {
+      const store = this.#createStore(name);
+      world.process(name, () => this.#start(name, store));
+    }
+    simulation.stepChecks.push((actor) => this.#finishStep(actor));
+    offerCrashes(simulation, options, design, {
+      haveAllStarted: () => this.#haveAllStarted(),
+      countRunning: () => Object.keys(this.running).length,
+      crash: (name, restarts) => this.#crash(name, restarts),
+    });
+  }
+
+  request(name: string, work: (node: Node) => unknown): void {
+    const { simulation } = this;
+    this.#findPort(name);
+    const arrive = ({ isDead }: Actor) => {
+      if (isDead) return;
+      this.#countOverlap(name);
+      this.link?.noteTrigger(name, "gets a request");
+      void work(this.running[name]);
+    };
+    simulation.send({
+      id: simulation.getRunningActor().createMessageId(),
+      text: `${name} gets a request`,
+      to: name,
+      owner: name,
+      at: simulation.locate(),
+      isBlocked: (ahead) => this.#mustWait(name, ahead),
+      arrive,
+    });
+  }
+
+  #reject(problem: string): never {
+    return this.simulation.rejectUsage(`world.nodes: ${problem}`);
+  }
+
+  #haveAllStarted(): boolean {
+    return this.#started.size === this.options.names.length;
+  }
+
+  #findPort(name: string): Port {
+    const { names } = this.options;
+    return (
+      this.#ports.get(name) ?? this.#reject(`${name} is no node. They are ${names.join(", ")}.`)
+    );
+  }
+
+  /** Nothing can be compared until every node has shown its first view. */
+  #mustWait(name: string, ahead: number): boolean {
+    if (this.simulation.getActor(name).isDead) return false;
+    if (!this.#haveAllStarted() || !Object.hasOwn(this.running, name)) return true;
+    return this.link !== undefined && (this.#overlap.get(name) ?? 0) + ahead >= MAX_OVERLAP;
+  }
+
+  #countOverlap(name: string): void {
+    this.#overlap.set(name, (this.#overlap.get(name) ?? 0) + 1);
+  }
+
+  #createPort(name: string): Port {
+    const { world, simulation, design, link, running } = this;
+    const deliver = (message: unknown): unknown => {
+      const from = world.caller().process;
+      this.#countOverlap(name);
+      link?.noteReceived(message, { from, to: name });
+      return running[name].receive(message, from);
+    };
+    const receive = async (message: unknown) => void (await deliver(message));
+    const answer = async (request: unknown) => {
+      const route = { from: name, to: world.caller().process, request };
+      const life = simulation.getRunningActor();
+      const reply = await deliver(request);
+      if (reply !== undefined && !life.isDead) link?.noteSent(reply, route);
+      return reply;
+    };
+    const options = {
+      ordered: this.options.ordered ?? design?.isOrdered ?? false,
+      ...(design && { faults: design.networkFaults }),
+      [READY_MADE]: true,
+      [MUST_WAIT]: (ahead: number) => this.#mustWait(name, ahead),
+    };
+    // The diagram of a failure shows this in the node's lane.
+    const state = () => (Object.hasOwn(running, name) ? (running[name].view?.() ?? "up") : "down");
+    return {
+      receive: world.remote(name, { receive }, { ...options, oneWay: true, state }).receive,
+      answer: world.remote(name, { answer }, options).answer,
+    };
+  }
+
+  #createStore(name: string): Remote<Store> {
+    const store = this.options.store?.(name) ?? (createKeyValueStore() as Store);
+    const options = { ordered: true, faults: [], [READY_MADE]: true };
+    return this.world.remote(getStoreName(name), store, options);
+  }
+
+  async #start(name: string, store: Remote<Store>): Promise<void> {
+    const { simulation } = this;
+    // A write that was under way in the crash has reached the disk by now, or never will.
+    simulation.messages = simulation.messages.filter(({ to }) => to !== getStoreName(name));
+    this.link?.noteTrigger(name, "starts");
+    const node = await this.options.start({ name, store, ...this.#connect(name) });
+    if (typeof node?.receive !== "function")
+      this.#reject("start must return an object with the method receive(message, from).");
+    this.running[name] = node;
+    this.#started.add(name);
+  }
+
+  /** Creates the functions with which the current life of a node reaches the others. */
+  #connect(from: string): Pick<NodeContext, "send" | "call"> {
+    const { simulation, link } = this;
+    const life = simulation.getRunningActor();
+    const prepare = (to: string, message: unknown): Port => {
+      const { id } = simulation.getRunningActor();
+      if (id !== life.id)
+        this.#reject(
+          `${id} sends a message as ${life.id}. Let a node act only through nodes.request, and create all that it uses in start.`,
+        );
+      const port = this.#findPort(to);
+      if (!life.isDead) link?.noteSent(message, { from, to });
+      return port;
+    };
+    const countCalls = (change: number) =>
+      this.#openPeerCalls.set(life, (this.#openPeerCalls.get(life) ?? 0) + change);
+    const call = async (to: string, request: unknown): Promise<unknown> => {
+      const response = prepare(to, request).answer(request);
+      countCalls(1);
+      try {
+        const reply = await response;
+        if (reply !== undefined) link?.noteReceived(reply, { from: to, to: from, request });
+        return reply;
+      } catch (error) {
+        link?.noteTrigger(from, "has a call fail");
+        throw error;
+      } finally {
+        countCalls(-1);
+      }
+    };
+    return { send: (to, message) => void prepare(to, message).receive(message), call };
+  }
+
+  #crash(name: string, restarts: boolean): void {
+    delete this.running[name];
+    this.#overlap.delete(name);
+    crashProcess(this.simulation, this.simulation.getActor(name), restarts);
+    this.link?.noteCrash(name, restarts);
+  }
+
+  /** A node is in the middle of a step while it waits for anything but another node or a timeout. */
+  #isBusy(life: Actor): boolean {
+    const waitsForStore = life.openCalls > (this.#openPeerCalls.get(life) ?? 0);
+    return waitsForStore || life.timers.some(({ timer }) => timer.isImmediate);
+  }
+
+  #finishStep(actor: Actor): void {
+    const { simulation, link, running } = this;
+    const { name } = actor;
+    const owner = this.options.names.find((node) => getStoreName(node) === name);
+    if (owner !== undefined) link?.noteStoreCall(owner, actor.event.replace(/^.*? → /, ""));
+    if (!this.#ports.has(name)) return;
+    if (actor.isDead) {
+      simulation.addNote(`${name} is down`);
+      return;
+    }
+    if (simulation.phase === "timeouts") link?.noteTrigger(name, "has a timer fire");
+    if (this.#isBusy(actor)) {
+      if (link !== undefined && this.#overlap.get(name) === MAX_OVERLAP)
+        simulation.assume(`a race within a node needs at most ${MAX_OVERLAP} messages at once`, {});
+    } else if (Object.hasOwn(running, name)) {
+      this.#overlap.delete(name);
+      link?.finishStep(name, () => running[name].view?.());
+    } else if (!this.#started.has(name) && actor.timers.length === 0 && actor.openCalls > 0) {
+      const message = `world.nodes: the start of ${name} waits for another node, but no message arrives until all have started. Return from start, and make that call without awaiting it there.`;
+      simulation.fail({ kind: "invalid", message });
+    }
+  }
+}
+
+const getStoreName = (node: string): string => `${node}-store`;

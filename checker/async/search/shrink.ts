@@ -1,0 +1,141 @@
+// Looks for a shorter schedule with the same failure, by leaving out steps.
+//
+// That does little for nodes with timers: a step that is left out is only put off, because every
+// message arrives and every timer fires before the clock can reach the failure. So for nodes it first
+// tries other random schedules, and cuts each off at the length of the best one so far.
+
+import { Run } from "../run/run.ts";
+import type { CoreScenario } from "../world.ts";
+import { classifyDroppedTimers } from "./module-timers.ts";
+import { RandomPicker } from "./random-picker.ts";
+import { getSchedule, runSchedule } from "./schedule.ts";
+
+const MAX_SHRINK_RUNS = 2000;
+const MAX_RANDOM_RUNS = 600;
+/** Each of the two phases runs at most so many steps of nodes, so that its result is reproducible. */
+const MAX_NODE_STEPS = 15_000;
+/** One failing step of nodes can take a second to compare, so the time is limited too. */
+const MAX_NODES_CPU_SECONDS = 10;
+
+export interface ShrinkOptions {
+  readonly shouldStop: () => boolean;
+  /** Gets the length of the best schedule so far. */
+  readonly onProgress: (steps: number) => void;
+}
+
+/** Ignores the details that vary between schedules with the same bug. */
+export const classify = ({ simulation: { failure } }: Run): string | undefined =>
+  failure && `${failure.kind} ${failure.message.split("\n")[0].replace(/[\d']+/g, "")}`;
+
+const isSimpler = (a: Run, b: Run): boolean =>
+  (a.simulation.path.faults.length - b.simulation.path.faults.length || a.steps - b.steps) < 0;
+
+/** Yields the schedule without each process's steps, and then without ever shorter ranges. */
+function* listCandidates({ simulation }: Run): Generator<readonly string[]> {
+  const ids = simulation.path.listIds();
+  const getProcess = (id: string) => id.split(/['.:]/)[0];
+  for (const name of new Set(ids.map(getProcess)))
+    yield ids.filter((id) => getProcess(id) !== name);
+  const hasApplications = simulation.applications.names.length > 0;
+  if (hasApplications || simulation.hasNodes) {
+    for (const [index, { fault, faultlessId, early }] of simulation.path.choices.entries()) {
+      if (faultlessId !== undefined) yield ids.with(index, faultlessId);
+      else if (fault !== undefined || early !== undefined) yield ids.toSpliced(index, 1);
+    }
+  }
+  // Runs of applications are slow, and their handlers leave few other steps to remove.
+  if (hasApplications) return;
+  for (let size = ids.length >> 1; size > 0; size >>= 1)
+    for (let start = 0; start < ids.length; start += size) yield ids.toSpliced(start, size);
+}
+
+/** The options, with a function that is told of every run. */
+interface Phase extends ShrinkOptions {
+  readonly onRun?: (run: Run) => void;
+}
+
+const readCpuSeconds = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+};
+
+const findShorterRun = async (
+  scenario: CoreScenario,
+  failed: Run,
+  { shouldStop, onProgress, onRun }: Phase,
+): Promise<Run> => {
+  const { options, hasImported } = failed.simulation;
+  const { seed, faults, maxFaults, maxFirings, skewMs, details } = options;
+  let best = failed;
+  for (let index = 1; index <= MAX_RANDOM_RUNS && !shouldStop(); index++) {
+    const run = await new Run({
+      picker: new RandomPicker(seed, index, Math.max(1, best.steps)),
+      seed: (seed + index) % Number.MAX_SAFE_INTEGER,
+      faults,
+      maxFaults,
+      maxFirings,
+      maxSteps: best.steps - 1,
+      skewMs,
+      ...(details && { details }),
+      watchesImports: hasImported,
+    }).execute(scenario);
+    await classifyDroppedTimers(scenario, run);
+    onRun?.(run);
+    if (classify(run) === classify(best)) best = run;
+    onProgress(best.steps);
+  }
+  return best;
+};
+
+const leaveOutSteps = async (
+  scenario: CoreScenario,
+  failed: Run,
+  { shouldStop, onProgress, onRun }: Phase,
+  maxSteps: number,
+): Promise<Run> => {
+  const { hasImported } = failed.simulation;
+  let best = failed;
+  let candidates = listCandidates(best);
+  for (let runs = 0; runs < MAX_SHRINK_RUNS && !shouldStop(); runs++) {
+    const { done, value: ids } = candidates.next();
+    if (done) break;
+    const run = await runSchedule(
+      scenario,
+      { ...getSchedule(failed), ids },
+      { maxSteps, watchesImports: hasImported },
+    );
+    await classifyDroppedTimers(scenario, run);
+    onRun?.(run);
+    onProgress(best.steps);
+    if (run.simulation.details.missing.length > 0) continue;
+    if (classify(run) !== classify(best) || !isSimpler(run, best)) continue;
+    best = run;
+    candidates = listCandidates(best);
+  }
+  return best;
+};
+
+export const shrink = async (
+  scenario: CoreScenario,
+  failed: Run,
+  options: ShrinkOptions,
+): Promise<Run> => {
+  const { simulation } = failed;
+  if (!simulation.hasNodes)
+    return leaveOutSteps(scenario, failed, options, simulation.options.maxSteps);
+  const startSeconds = readCpuSeconds();
+  const startPhase = (maxCpuSeconds: number): Phase => {
+    let steps = 0;
+    const isSpent = () => steps > MAX_NODE_STEPS || readCpuSeconds() - startSeconds > maxCpuSeconds;
+    return {
+      ...options,
+      shouldStop: () => options.shouldStop() || isSpent(),
+      onRun: (run) => {
+        steps += run.steps;
+      },
+    };
+  };
+  const shorter = await findShorterRun(scenario, failed, startPhase(MAX_NODES_CPU_SECONDS * 0.7));
+  // A run with one fault less may be somewhat longer, but one that passes would go on to its end.
+  return leaveOutSteps(scenario, shorter, startPhase(MAX_NODES_CPU_SECONDS), 2 * shorter.steps);
+};

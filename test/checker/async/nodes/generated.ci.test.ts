@@ -1,0 +1,30 @@
+// Runs correct and broken nodes against generated designs.
+import { expect, test } from "vitest";
+import { scenarioText } from "../../../../checker/async/index.ts";
+import { listSeeds, seedCount } from "../../../large.ts";
+import { exploreWithoutShrinking } from "./find-failure.ts";
+import { buildScenario, FLAWS, generateSystem } from "./generated-systems.ts";
+
+const seeds = listSeeds(seedCount(24));
+
+test.each(seeds)("the correct nodes of system %i pass without a warning", async (seed) => {
+  const system = generateSystem(seed);
+  const result = await exploreWithoutShrinking(buildScenario(system), { randomSchedules: 40 });
+  const report = `${JSON.stringify(system)}\n${scenarioText(result)}`;
+  expect([result.isAsExpected, result.warnings], report).toEqual([true, undefined]);
+  expect(result.nodes!.comparedSteps).toBeGreaterThan(200);
+});
+
+test.each(seeds)(
+  "each flaw in the nodes of system %i is a step that the design forbids",
+  async (seed) => {
+    const system = generateSystem(seed);
+    // A node that never restarts needs no disk.
+    for (const flaw of FLAWS.filter((one) => one !== "no write" || system.crash !== "stops")) {
+      const result = await exploreWithoutShrinking(buildScenario(system, flaw));
+      const report = `${flaw} in ${JSON.stringify(system)}\n${scenarioText(result)}`;
+      expect(result.verdict, report).toBe("violated");
+      expect(result.message, report).toMatch(/does not allow this step\nstep +node\d/);
+    }
+  },
+);
