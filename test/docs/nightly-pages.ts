@@ -13,7 +13,7 @@ const SLOW_COMMANDS = [
   // An example with real nodes first removes their folders.
   /^\$ rm -rf (?!raid-|wal-|shared-disk)/,
   /^\$ npx quorate (query |prove paxos-roles |check \.\/hotel\.scenario\.js$)/,
-  /^\$ npx tsx (accounts|redis|watch|use-distributed-query|use-fragmentation)\.mts/,
+  /^\$ npx tsx (accounts|redis|use-distributed-query|use-fragmentation)\.mts/,
 ];
 
 /** Whether CI runs the commands of this block. */
