@@ -1,7 +1,7 @@
 // The advice for an instance with `faultsWithin`. That bound decides how many states there are. A cap on
 // the term would end every recovery, and a narrower type would only take away the values that it needs.
 
-import { selectBounded } from "../../engines/real/number-limits.ts";
+import { selectBounded } from "../../engines/real/terms.ts";
 import { tryPredicate } from "../../model/call-spec.ts";
 import { hasFaultBound, type Model } from "../../model/definition/model.ts";
 import { editLeaf } from "../../model/semantics/edit-leaf.ts";
