@@ -32,7 +32,11 @@ export const identifyProcess = (model: Model, index: number, args: Arguments): s
   const action = model.actions[index];
   const keys = action.parameters.flatMap((parameter) => {
     const { name, source } = parameter;
-    if (source.kind === "drawn") return [String((args[name] as Untyped)?.to)];
+    if (source.kind === "drawn") {
+      // A message of `sentMessages` may have no receiver, and reading a field that it lacks is an error.
+      const message: Untyped = args[name];
+      return source.network.shapes[message.type].to === undefined ? [] : [String(message.to)];
+    }
     if (isChoice(model.spec, action, parameter)) return [];
     return [getValueKey(getParameterSchema(source), args[name])];
   });
