@@ -158,13 +158,23 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
   const hasOpenChange = goal
     .listMismatches(from.state, state)
     .some((leaf) => goal.changed.includes(leaf));
+  const mendsView = (move: Move) => countMismatches(move.state) < countMismatches(state);
   const isCloser = (move: Move) =>
-    mismatch.unexplained.length > 0 ||
-    (hasOpenChange && countMismatches(move.state) < countMismatches(state));
+    mismatch.unexplained.length > 0 || (hasOpenChange && mendsView(move));
+  // A message often only announces a change, so the action that makes the change is the cause.
+  if (similar && hasOpenChange && !mendsView(similar)) {
+    const change = findSimilarMove(mismatch, state, local.filter(mendsView));
+    if (change) lines.push(...explainMove(moves, mismatch, state, change));
+  }
   if (similar && (lines.length === 0 || isCloser(similar)))
     return [...lines, ...explainMove(moves, mismatch, state, similar)];
   if (lines.length > 0) return lines;
-  if (step.hasRestarted) return ["has no crash that leaves this state"];
+  if (step.hasRestarted && goal.changed.length > 0) {
+    const kept = goal.changed.map(
+      (leaf) => `${leaf.part.path} at ${formatField(leaf, readActualValue(leaf, from.state))}`,
+    );
+    return [`had ${formatList(kept)}, and has no crash that does this`];
+  }
   return [step.cause === "crash" ? "has no step for this crash" : "has no action that does this"];
 };
 

@@ -70,12 +70,15 @@ export class DesignCoverage {
 
   noteStep(step: NodeStep, { moves, resent }: Candidate): void {
     const { simulation, design } = this;
-    // A timer or a start that does nothing would only make the count look better.
-    if (moves.length + step.received.length + step.sent.length === 0) return;
+    for (const { action } of moves) this.#taken.set(action.name, true);
+    // A timer or a crash after which a node does nothing would only make the count look better.
+    const hasActed = moves.some(
+      ({ action }) => action.role !== "fault" && action.role !== "recovery",
+    );
+    if (!hasActed && step.received.length + step.sent.length === 0) return;
     this.#totals.comparedSteps++;
     const checksInvariants = this.#invariants!.unchecked.size < design.model.invariants.length;
     if (step.defersInvariants && checksInvariants) this.#totals.deferredSteps++;
-    for (const { action } of moves) this.#taken.set(action.name, true);
     if (design.networkFaults.includes("duplicate")) return;
     for (const { value } of resent)
       simulation.assume(

@@ -100,11 +100,10 @@ const describeSplitWrites = (
 
 const describeLostState = ({ goal }: Mismatch, { held }: MismatchContext): string | undefined => {
   if (held.crash !== "restarts") return undefined;
-  if (goal.changed.length > 0)
-    return `${held.node} restarts with another state than the design. Store and load what the design keeps, or let the design forget it too, with \`restarts\`, and check that again.`;
-  return held.sentBeforeCrash > 0
-    ? `${held.node} sent a message, and lost the state behind it in the crash. Await the write before you send.`
-    : undefined;
+  if (held.sentBeforeCrash > 0)
+    return `${held.node} sent a message, and lost the state behind it in the crash. Await the write before you send.`;
+  if (goal.changed.length === 0) return undefined;
+  return `${held.node} restarts with another state than the design. Store and load what the design keeps, or let the design forget it too, with \`restarts\`, and check that again.`;
 };
 
 /** Call it last, because the follower takes the step if a timeout explains it. */

@@ -19,7 +19,6 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { describeOmissions, formatMove } from "../../report/node-step-text.ts";
 import type { MessageRoute } from "../node-types.ts";
 import type { Failure } from "../result.ts";
-import { describeError } from "../run/observer.ts";
 import type { Simulation } from "../run/simulation.ts";
 import { runOutside } from "../sandbox/host.ts";
 import type { Design } from "./design.ts";
@@ -34,7 +33,7 @@ export class DesignLink {
   readonly #coverage: DesignCoverage;
   readonly #held = new Map<string, HeldStep>();
   /** The first steps wait here until every node has shown a view. */
-  readonly #finished: { step: HeldStep; view: ObservedPart[] }[] = [];
+  readonly #firstSteps: { step: HeldStep; view: ObservedPart[] }[] = [];
   readonly #views = new Map<string, ObservedPart[]>();
   readonly #typesSentToSelf = new Set<string>();
   /** For each node, its latest step that a crash has cut in two. */
@@ -79,17 +78,24 @@ export class DesignLink {
     else this.#guard(() => this.#followLastStep(step));
   }
 
+  /** Call it once `start` has returned, even if the node is in the middle of its first step. */
+  noteFirstView(node: string, getView: () => unknown): void {
+    this.#guard(() => {
+      this.#views.set(node, readNodeView(this.design, node, getView));
+      if (this.#views.size < this.design.nodes.length) return;
+      this.#follower = runOutside(() => this.#begin());
+      for (const { step, view } of this.#firstSteps.splice(0)) this.#compare(step, view);
+    });
+  }
+
   /** Call it when a node waits for nothing but other nodes and timeouts. */
   finishStep(node: string, getView: () => unknown): void {
     const step = this.#hold(node);
     this.#held.delete(node);
     this.#guard(() => {
-      const view = readNodeView(this.design, node, getView());
-      this.#finished.push({ step, view });
-      if (!this.#views.has(node)) this.#views.set(node, view);
-      if (this.#views.size < this.design.nodes.length) return;
-      this.#follower ??= runOutside(() => this.#begin());
-      for (const finished of this.#finished.splice(0)) this.#compare(finished.step, finished.view);
+      const view = readNodeView(this.design, node, getView);
+      if (this.#follower === undefined) this.#firstSteps.push({ step, view });
+      else this.#compare(step, view);
     });
   }
 
@@ -132,9 +138,11 @@ export class DesignLink {
     try {
       if (this.simulation.failure === undefined) work();
     } catch (error) {
-      const problem = describeError(error);
-      const cause = error instanceof SpecError ? "" : "a view or design.message threw: ";
-      this.#fail({ kind: "invalid", message: `world.nodes: ${cause}${problem}` });
+      const message =
+        error instanceof SpecError
+          ? `world.nodes: ${error.message}`
+          : `world.nodes has an internal error, which is a bug of Quorate: ${Object(error).stack}`;
+      this.#fail({ kind: "invalid", message });
     }
   }
 
@@ -172,7 +180,7 @@ export class DesignLink {
         `several views show ${shared.path}. Show it only in the node that has it.`,
       );
 
-    const hidden = listHiddenParts(getStateParts(model), shown.leaves);
+    const hidden = listHiddenParts(getStateParts(model), [...parts, ...this.design.listUpFields()]);
     const memory = hidden.filter(({ schema }) => schema.kind !== "network");
     const invariants = new RunInvariants(model, hidden);
     this.#hidesState = memory.length > 0;

@@ -2,16 +2,19 @@
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import { getFollowedModel } from "../../conform/followed-model.ts";
+import { getFollowedModel, getInitialStates } from "../../conform/followed-model.ts";
 import { IdNames } from "../../conform/id-names.ts";
 import { getFaultKind, hasFault } from "../../conform/messages/run-limits.ts";
 import { type SpecMessage, SpecMessages } from "../../conform/messages/spec-messages.ts";
 import { SpecMoves } from "../../conform/messages/spec-moves.ts";
+import type { StatePart } from "../../conform/state-parts.ts";
+import { getStateParts } from "../../conform/tracker.ts";
 import { instantiate } from "../../follow/instantiate.ts";
 import { getParameterSchema, type Model, type ModelAction } from "../../model/definition/model.ts";
 import { isScalar, type Schema, type Untyped } from "../../model/schema/schema.ts";
 import { formatList } from "../../report/text-layout.ts";
 import type { MessageRoute, NodesDesign } from "../node-types.ts";
+import { describeError } from "../run/observer.ts";
 import type { NetworkFault } from "../world.ts";
 
 /** What has happened to a node in one of its steps. */
@@ -78,6 +81,29 @@ export class Design {
     );
   }
 
+  /**
+   * Lists the booleans such as `up` that are all that a test of `running` reads. The scenario knows
+   * which nodes are up, so no view has to show them.
+   */
+  listUpFields(): StatePart[] {
+    const [initial] = getInitialStates(this.model);
+    const tests: Untyped = this.model.spec.running ?? {};
+    return getStateParts(this.model)
+      .parts.filter(([variable]) => Object.hasOwn(tests, variable))
+      .flatMap(([variable, map]) =>
+        map.parts.flatMap(([, entry]) => {
+          if (entry.kind !== "record") return [];
+          const read = new Set<PropertyKey>();
+          const process: Untyped = (initial[variable as string] as Untyped)[entry.at[1]];
+          const get = (_: object, field: PropertyKey) => read.add(field) && process[field];
+          tests[variable](new Proxy({}, { get }));
+          const isUpField = (field: PropertyKey) =>
+            read.size === 1 && read.has(field) && typeof process[field] === "boolean";
+          return entry.parts.flatMap(([field, part]) => (isUpField(field) ? [part] : []));
+        }),
+      );
+  }
+
   /** Lists the actions that cannot explain a step, because their cause has not happened. */
   listExcludedActions({ mayTimeOut, crash }: StepEvents): Set<ModelAction> {
     const isExcluded = (action: ModelAction): boolean => {
@@ -100,7 +126,8 @@ export class Design {
   /** Returns the design's form of a message. @throws ForeignMessageError if the design has none. */
   translate(message: unknown, route: MessageRoute): SpecMessage[] {
     const convert = this.options.message ?? ((same: unknown) => same);
-    const given: Untyped[] = [requireSync(convert(message, route), "design.message") ?? []].flat();
+    const converted = callUserCode("design.message", () => convert(message, route));
+    const given: Untyped[] = [requireSync(converted, "design.message") ?? []].flat();
     return given.map((one) => this.moves.messages.decode(this.#address(one, route)));
   }
 
@@ -124,6 +151,15 @@ export class Design {
     throw createUnknownNodeError(node, this.#endpoints);
   }
 }
+
+/** An error of a view or a translation is one of the scenario, and no bug of a node. */
+export const callUserCode = <T>(subject: string, work: () => T): T => {
+  try {
+    return work();
+  } catch (error) {
+    throw new SpecError(`${subject} threw: ${describeError(error)}`);
+  }
+};
 
 export const createUnknownNodeError = (node: string, ids: readonly string[]): SpecError =>
   new SpecError(

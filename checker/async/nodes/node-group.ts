@@ -144,7 +144,6 @@ export class NodeGroup<Node extends RunningNode, Store extends object> {
     if (typeof node?.receive !== "function")
       this.#reject("start must return an object with the method receive(message, from).");
     this.running[name] = node;
-    this.#started.add(name);
   }
 
   /** Creates the functions with which the current life of a node reaches the others. */
@@ -203,13 +202,19 @@ export class NodeGroup<Node extends RunningNode, Store extends object> {
       simulation.addNote(`${name} is down`);
       return;
     }
+    const isRunning = Object.hasOwn(running, name);
+    const getView = () => running[name].view?.();
+    if (isRunning && !this.#started.has(name)) {
+      this.#started.add(name);
+      link?.noteFirstView(name, getView);
+    }
     if (simulation.phase === "timeouts") link?.noteTrigger(name, "has a timer fire");
     if (this.#isBusy(actor)) {
       if (link !== undefined && this.#overlap.get(name) === MAX_OVERLAP)
         simulation.assume(`a race within a node needs at most ${MAX_OVERLAP} messages at once`, {});
-    } else if (Object.hasOwn(running, name)) {
+    } else if (isRunning) {
       this.#overlap.delete(name);
-      link?.finishStep(name, () => running[name].view?.());
+      link?.finishStep(name, getView);
     } else if (!this.#started.has(name) && actor.timers.length === 0 && actor.openCalls > 0) {
       const message = `world.nodes: the start of ${name} waits for another node, but no message arrives until all have started. Return from start, and make that call without awaiting it there.`;
       simulation.fail({ kind: "invalid", message });

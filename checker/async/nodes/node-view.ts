@@ -10,9 +10,13 @@ import type { StatePart } from "../../conform/state-parts.ts";
 import { getStateParts } from "../../conform/tracker.ts";
 import type { MapSchema, Untyped } from "../../model/schema/schema.ts";
 import { describeValue } from "../run/describe-value.ts";
-import { createUnknownNodeError, type Design } from "./design.ts";
+import { callUserCode, createUnknownNodeError, type Design } from "./design.ts";
 
-export const readNodeView = (design: Design, node: string, view: unknown): ObservedPart[] => {
+export const readNodeView = (
+  design: Design,
+  node: string,
+  getView: () => unknown,
+): ObservedPart[] => {
   const locate = ({ path }: StatePart) => `the view of ${node}${path && `: ${path}`}`;
 
   const read = (part: StatePart, value: unknown): ObservedPart[] => {
@@ -47,7 +51,7 @@ export const readNodeView = (design: Design, node: string, view: unknown): Obser
     return part.parts.flatMap(([, child], index) => read(child, given[names[index]]));
   };
 
-  return read(getStateParts(design.model), view ?? {});
+  return read(getStateParts(design.model), callUserCode(`the view of ${node}`, getView) ?? {});
 };
 
 const listKeys = (value: Untyped): string[] =>
@@ -61,9 +65,9 @@ const requireObject = (location: string, value: unknown): Untyped => {
 };
 
 /** Lists the largest parts of which no view shows anything. */
-export const listHiddenParts = (part: StatePart, shown: readonly ObservedPart[]): StatePart[] => {
-  const within = shown.filter((leaf) => part.at.every((key, i) => leaf.part.at[i] === key));
+export const listHiddenParts = (part: StatePart, shown: readonly StatePart[]): StatePart[] => {
+  const within = shown.filter((leaf) => part.at.every((key, i) => leaf.at[i] === key));
   if (within.length === 0 && part.at.length > 0) return [part];
-  if (within[0]?.part === part) return [];
+  if (within[0] === part) return [];
   return part.parts.flatMap(([, child]) => listHiddenParts(child, within));
 };

@@ -69,9 +69,15 @@ test("a run that outgrows the constants is incomplete, and is no pass", async ()
   expect(result.message).toContain("outgrown the design's constants");
 });
 
+test("no view has to show that its node is up", async () => {
+  expect((await run({}, 5)).notObserved).toBeUndefined();
+});
+
 test("a pass says what it has not compared", async () => {
   const result = await run({ view: HIDDEN, options: { faults: { late: 1 } } }, 5);
-  expect(result.notObserved).toEqual({ "election/3": ["node"] });
+  expect(result.notObserved).toEqual({
+    "election/3": ["node[].term", "node[].votedFor", "node[].votes"],
+  });
   expect(result.nodes!.notChecked).toEqual([
     "the fault lose, which the design has (see the option faults)",
     "crashes (see the option faults)",

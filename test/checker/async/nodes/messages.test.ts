@@ -58,6 +58,7 @@ const run = ({ write = sendAll, copy, start, design, maxDown = 0, options }: Set
         names: ["1", "2"],
         design: { spec: mirror, ...design },
         maxDown,
+        mayRestart: [],
         async start(context): Promise<RunningNode & { write(): unknown }> {
           await start?.(context);
           const me = { value: 0 };
@@ -146,6 +147,13 @@ test("invariants are checked after a node has stayed down in the middle of a ste
   expect(message).toContain("the invariant isSmall does not hold");
 });
 
+test("a node may stay down while a write of its start is pending", async () => {
+  const start = ({ store }: NodeContext) => void store.set("started", true);
+  const options = { faults: { crash: 1 }, expect: "no violation" } as const;
+  const result = await run({ start, maxDown: 1, options });
+  expect([result.isAsExpected, result.unusedFaults], scenarioText(result)).toEqual([true, []]);
+});
+
 test("a fault that the design lacks is not injected, and gets a warning", async () => {
   const { unusedFaults, warnings } = await run({ options: { faults: { lose: 1 } } });
   expect(unusedFaults).toEqual(["lose"]);
@@ -179,6 +187,37 @@ test("a scenario in which no node takes a step of the design is no pass", async 
     undefined,
     expect.stringContaining("nothing was compared"),
   ]);
+});
+
+test("a wrong change and its announcement are explained by the guard of the change", async () => {
+  const announcer = () => {
+    const Node = range(1, 2);
+    const network = ordered({
+      between: Node,
+      messages: { Put: { value: range(0, 2) } },
+      atMost: 2,
+    });
+    return spec({
+      name: "announcer",
+      state: { node: mapOf(Node, record({ value: range(0, 2) })), network },
+      init: { node: { value: 0 }, network: [] },
+      actions: {
+        decide: {
+          guard: { isAllowed: (s) => s.node[2].value > 0 },
+          effect: (s) => void (s.node[1].value = 2),
+        },
+        announce: {
+          guard: (s) => s.node[1].value === 2,
+          effect: (s) => s.network.send({ type: "Put", from: 1, to: 2, value: 2 }),
+        },
+      },
+    });
+  };
+  const { message } = await run({
+    design: { spec: announcer },
+    write: (context, puts) => sendAll(context, puts.slice(1)),
+  });
+  expect(message).toMatch(/the design +decide.* is disabled: isAllowed/);
 });
 
 const throwError = () => {
