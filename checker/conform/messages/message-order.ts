@@ -18,6 +18,9 @@ import type { FollowedStep, MessageFollower } from "./message-follower.ts";
 import type { SpecMessage } from "./spec-messages.ts";
 import type { Move, SpecMoves } from "./spec-moves.ts";
 
+/** The most ways in which the moves of one step are tried before a postponed one. */
+const MAX_ORDERS = 64;
+
 /** Two messages of one queue that the code has sent in the wrong order. */
 export interface SwappedSends {
   /** The design sends this one first, and the code sends it last. */
@@ -172,13 +175,19 @@ const canPostponeMove = (
   const isShown = first.followed.goal.listTouched(first.before, first.move.state).length > 0;
   if (isShown && first.followed !== last.followed) return false;
 
-  let state = first.before;
-  for (const between of nodeMoves.slice(first.position + 1, last.position))
-    state = repeatMove(moves, state, between)?.state ?? state;
-  const earlier = repeatMove(moves, state, last);
-  if (!earlier || !includesMessage(earlier.sent, overtaking.message)) return false;
-  const later = repeatMove(moves, earlier.state, first);
-  return later !== undefined && includesMessage(later.sent, overtaken.message);
+  // Within one step, the follower's order is arbitrary, so the moves in between may be postponed too.
+  let states = [first.before];
+  for (const between of nodeMoves.slice(first.position + 1, last.position)) {
+    const next = states.map((state) => repeatMove(moves, state, between)?.state ?? state);
+    const mayPostpone = first.followed === last.followed && states.length < MAX_ORDERS;
+    states = [...new Set([...next, ...(mayPostpone ? states : [])])];
+  }
+  return states.some((state) => {
+    const earlier = repeatMove(moves, state, last);
+    if (!earlier || !includesMessage(earlier.sent, overtaking.message)) return false;
+    const later = repeatMove(moves, earlier.state, first);
+    return later !== undefined && includesMessage(later.sent, overtaken.message);
+  });
 };
 
 /** Takes an action with the same arguments in another state, if it is enabled there. */

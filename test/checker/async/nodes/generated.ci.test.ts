@@ -7,13 +7,19 @@ import { buildScenario, FLAWS, generateSystem } from "./generated-systems.ts";
 
 const seeds = listSeeds(seedCount(24));
 
-test.each(seeds)("the correct nodes of system %i pass without a warning", async (seed) => {
-  const system = generateSystem(seed);
-  const result = await exploreWithoutShrinking(buildScenario(system), { randomSchedules: 40 });
-  const report = `${JSON.stringify(system)}\n${scenarioText(result)}`;
-  expect([result.isAsExpected, result.warnings], report).toEqual([true, undefined]);
-  expect(result.nodes!.comparedSteps).toBeGreaterThan(200);
-});
+/** In these, two timers and two messages fall into one step of a node on an ordered network. */
+const MERGING_SEEDS = [37, 52, 82];
+
+test.each([...seeds, ...MERGING_SEEDS])(
+  "the correct nodes of system %i pass without a warning",
+  async (seed) => {
+    const system = generateSystem(seed);
+    const result = await exploreWithoutShrinking(buildScenario(system), { randomSchedules: 40 });
+    const report = `${JSON.stringify(system)}\n${scenarioText(result)}`;
+    expect([result.isAsExpected, result.warnings], report).toEqual([true, undefined]);
+    expect(result.nodes!.comparedSteps).toBeGreaterThan(200);
+  },
+);
 
 test.each(seeds)(
   "each flaw in the nodes of system %i is a step that the design forbids",

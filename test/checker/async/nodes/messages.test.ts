@@ -154,6 +154,17 @@ test("a node may stay down while a write of its start is pending", async () => {
   expect([result.isAsExpected, result.unusedFaults], scenarioText(result)).toEqual([true, []]);
 });
 
+test("a node whose remote call stays open gets a warning", async () => {
+  const waiting = scenario((world) => {
+    const disk = world.remote("disk", { write: () => new Promise(() => {}) });
+    const start = () => ({ receive: () => {}, write: disk.write });
+    const nodes = world.nodes({ names: ["1", "2"], design: { spec: mirror }, start });
+    nodes.request("1", (node) => node.write());
+  });
+  const { warnings } = await exploreWithoutShrinking(waiting);
+  expect(warnings).toContainEqual(expect.stringMatching(/^1 still waits for a remote call/));
+});
+
 test("a fault that the design lacks is not injected, and gets a warning", async () => {
   const { unusedFaults, warnings } = await run({ options: { faults: { lose: 1 } } });
   expect(unusedFaults).toEqual(["lose"]);
