@@ -78,7 +78,7 @@ export const findOverlap = (processes: Processes, domain: Untyped): Overlap => {
       return keys.kind === "ids" && keys.title === domain.title ? "all" : "none";
     case "range":
       // Numbers may stand for these processes, unless they have a map of their own.
-      return keys.kind === "oneOf" || listMapKeys(state).includes(domain) ? "none" : "unclear";
+      return listMapKeys(state).includes(domain) ? "none" : "unclear";
     case "boolean":
       return "none";
     default:
@@ -88,15 +88,17 @@ export const findOverlap = (processes: Processes, domain: Untyped): Overlap => {
 
 /** Like `findOverlap`, but `by` may also return one fixed process: `by: () => keeper`. */
 const findActorOverlap = (processes: Processes, found: Untyped, all: readonly Processes[]): Overlap => {
+  const kinds = [...listMapKeys(processes.state), ...listReceivers(processes.state)];
   if (typeof found === "string") {
-    // A name that no map has may be a slip.
-    if (all.every((other) => findNameOverlap(other, [found]) === "none")) return "unclear";
-    return processes.keys.kind === "oneOf" ? "some" : "none";
+    if (processes.keys.kind !== "oneOf") return findNameOverlap(processes, [found]);
+    // A name that the spec has nowhere else may be a slip.
+    if (!kinds.some((kind) => kind?.kind === "oneOf" && kind.values.includes(found))) return "unclear";
+    // A function may return another name for other arguments, so the condition tests each.
+    return all.some((other) => other !== processes && findNameOverlap(other, [found]) === "all") ? "none" : "some";
   }
   if (typeof found !== "number") return findOverlap(processes, found);
   if (processes.keys.kind === "oneOf") return "none";
-  const kinds = [...listMapKeys(processes.state), ...listReceivers(processes.state)].filter(isNumeric);
-  return kinds.every((kind) => findOverlap(processes, kind) === "all") ? "all" : "unclear";
+  return kinds.filter(isNumeric).every((kind) => findOverlap(processes, kind) === "all") ? "all" : "unclear";
 };
 
 const getDomain = (param: Untyped): Untyped => (typeof param?.from === "function" ? param.of : param);
@@ -110,6 +112,7 @@ export const listReceivedTypes = (message: Untyped): readonly string[] =>
 /** Whether a parameter could be the process that acts. */
 const mayBeProcess = (processes: Processes, domain: Untyped): boolean => {
   if (domain?.kind === "optional") return mayBeProcess(processes, domain.of);
+  if (domain?.kind === "record") return Object.values(domain.fields).some((field) => mayBeProcess(processes, field));
   const isNumber = Array.isArray(domain) ? domain.every((one) => typeof one === "number") : domain?.kind === "range";
   if (isNumber) return processes.keys.kind === "range" && findOverlap(processes, domain) !== "none";
   return ["all", "some"].includes(findOverlap(processes, domain));
@@ -128,8 +131,9 @@ const inferBy = (location: string, action: Untyped, all: readonly Processes[]): 
     const [[name]] = messages;
     return (args) => args[name].to;
   }
+  const isRecord = (name: string) => getDomain(action.params[name]).kind === "record";
   const choices = [
-    ...candidates.map((name) => `by: "${name}"`),
+    ...candidates.map((name) => (isRecord(name) ? `by: ({ ${name} }) => ${name}.theProcess` : `by: "${name}"`)),
     ...messages.map(([name]) => `by: ({ ${name} }) => ${name}.to`),
   ];
   throw new SpecError(
@@ -144,7 +148,9 @@ const inferBy = (location: string, action: Untyped, all: readonly Processes[]): 
 
 /** Returns what `by` gives for domains in place of values, once for each type of message that the action can receive. */
 const probeBy = (location: string, action: Untyped, getId: Actor["getId"]): unknown[] => {
-  let probes = [Object.fromEntries(Object.entries(action.params ?? {}).map(([name, param]) => [name, getDomain(param)]))];
+  const toProbe = (domain: Untyped) => (domain?.kind === "record" ? domain.fields : domain);
+  const params = Object.entries(action.params ?? {}).map(([name, param]) => [name, toProbe(getDomain(param))]);
+  let probes = [Object.fromEntries(params)];
   for (const [name, message] of listMessageParameters(action))
     probes = probes.flatMap((args) =>
       listReceivedTypes(message).map((type) => ({ ...args, [name]: { ...message.network.shapes[type], type } })),

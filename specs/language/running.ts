@@ -32,6 +32,9 @@ export const nameRunningCondition = (variable: string): string => `${variable}Ru
 export const isRunningCondition = (spec: object, name: string | undefined): boolean =>
   Object.keys((spec as Untyped).running ?? {}).some((variable) => name === nameRunningCondition(variable));
 
+/** Whether this is the action that discards the messages for a process that is down. */
+export const isDiscardAction = (action: unknown): boolean => isGenerated(action);
+
 export const hasRunningCondition = (action: Untyped): boolean =>
   typeof action?.guard === "object" && Object.values(action.guard ?? {}).some(isGenerated);
 

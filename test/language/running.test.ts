@@ -117,6 +117,7 @@ describe("the process of a step", () => {
   test.for<[string, object]>([
     ["its by", { params: { n: Node }, by: "n" }],
     ["a parameter with from", { params: { n: { of: Node, from: () => [] } }, by: "n" }],
+    ["a field of a record", { params: { r: record({ n: Node }) }, by: ({ r }: Untyped) => r.n }],
     ["the receiver of its message", { params: { m: network.any("Ask") } }],
     [
       "what a function returns",
@@ -129,6 +130,7 @@ describe("the process of a step", () => {
   test.for<[string, object]>([
     ["a client, whose id is the same number", { params: { c: Client }, by: "c" }],
     ["a client that receives", { params: { m: network.any("Reply") } }],
+    ["a name, since the nodes have ids", { by: () => "coordinator" }],
     ["a recovery", { params: { n: Node }, by: "n", role: "recovery" }],
     ["a step with evenIfDown", { params: { n: Node }, evenIfDown: true }],
     ["the environment, if it names no node", { environment: true, params: { c: Client } }],
@@ -156,6 +158,17 @@ describe("the process of a step", () => {
     const design = nodesWith({ step: { by: () => Node.values[0], effect: doNothing } });
     expect(listConditions(design, "step")).toEqual(["nodeRunning"]);
   });
+
+  test.for<object>([{ params: { i: range(0, 1) }, by: "i" }, { by: () => "primry" }])(
+    "is an error if it is an index or an unknown name, while the nodes have names, case %#",
+    (action) => {
+      const named = mapOf(oneOf("primary", "backup"), boolean);
+      const actions = { step: { ...action, effect: doNothing } };
+      const running = { named: (up: boolean) => up };
+      const definition = { name: "named", state: { named }, init: {}, running, actions };
+      expect(() => spec(definition as never)).toThrow("cannot tell whether a process of named");
+    },
+  );
 
   test("is not inferred from a message of sentMessages", () => {
     const sent = sentMessages({ Ask: { to: Node } });
@@ -232,6 +245,24 @@ describe("a restart without its role", () => {
   });
 });
 
+describe("a guard that tests whether a node is down", () => {
+  const checkGuard = (guard: (s: Untyped, args: Untyped) => boolean, members = {}) => {
+    const effect = (s: Untyped, { n }: Untyped) => void (s.node[n].count = 1);
+    const step = { params: { n: Node }, by: "n", guard, effect, ...members };
+    return checkQuickly(toInstance(nodesWith({ step })));
+  };
+  const isOwnDown = (s: Untyped, { n }: Untyped) => !s.node[n].up;
+
+  test("is an error for the node that acts, unless the action has evenIfDown", async () => {
+    expect((await checkGuard(isOwnDown)).message).toContain("asks for its process to be down");
+    expect((await checkGuard(isOwnDown, { evenIfDown: true })).verdict).toBe("verified");
+  });
+
+  test("is accepted for a leader that any node may replace", async () => {
+    expect((await checkGuard((s) => !s.node[Node.values[0]].up)).verdict).toBe("verified");
+  });
+});
+
 describe("running", () => {
   const step = { params: { n: Node }, by: "n", effect: doNothing };
 
@@ -241,6 +272,29 @@ describe("running", () => {
     const derived = spec({ ...base, actions: { ...base.actions, rest } } as Untyped);
     expect(listConditions(derived, "rest")).toEqual(["replicaRunning"]);
     expect(listConditions(derived, "write")).toEqual(["replicaRunning", "guard"]);
+  });
+
+  test("rejects a map whose processes crash and act, but have no test", async () => {
+    const client = mapOf(Client, record({ up: boolean }));
+    const quit = crashes(client, (one) => one.up, { up: false });
+    const checkWith = (actions: object) =>
+      checkQuickly(
+        toInstance(nodesWith({ quit, ...actions }, { client }, { client: { up: true } })),
+      );
+    const ask = { params: { c: Client }, by: "c", effect: doNothing };
+    expect((await checkWith({ ask })).message).toContain("running has no test for client");
+    expect((await checkWith({})).verdict).toBe("verified");
+  });
+
+  test("names its discarding as an assumption, and its guards in no coverage note", async () => {
+    const design = replicate({ needed: 2 });
+    const neverCrashes = { ...design.actions.crash, when: false };
+    const calm = spec({
+      ...design,
+      actions: { ...design.actions, crash: neverCrashes },
+    } as Untyped);
+    expect((await check(toInstance(calm))).strength?.guardsAlwaysTrue).toEqual([]);
+    expect(resultText(await check(toInstance(design)))).toMatch(/must happen \(.*networkDiscards/);
   });
 
   test("rejects an action that was added without spec()", async () => {

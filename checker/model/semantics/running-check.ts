@@ -1,15 +1,18 @@
-// Rejects a spec in which `running` would disable a restart.
+// Rejects a spec in which `running` would hide a bug.
 //
 // A step needs its process to be running. So `restart: { by: "n", effect: ... up = true }` would
-// never start anything, and every bug that needs a restart would be verified. To find such an
-// action, a few runs collect states in which a process is down, and each effect is tried there.
+// never start anything, and every bug that needs a restart would be verified. The same goes for a
+// step whose guard asks for `!s.node[n].up`, such as replaying a log. To find such actions, a few
+// runs collect states in which a process is down, and each action is tried there.
 import { isImplicitAction } from "../../../specs/language/process-metadata.ts";
 import { isRunningCondition } from "../../../specs/language/running.ts";
 import {
   type Actor,
   findActor,
+  findOverlap,
   isDown,
   listProcesses,
+  type Processes,
 } from "../../../specs/language/running-processes.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { ignoreSpecErrors, tryPredicate } from "../call-spec.ts";
@@ -22,8 +25,8 @@ import { applyAction, isActionEnabled, listArguments } from "./step.ts";
 
 const RUNS = 12;
 const MAX_RUN_STEPS = 25;
-/** An effect is tried at most this often in one run. */
-const MAX_TRIES = 8;
+/** An action is tried for a process that is down in at most this many of the runs' states. */
+const MAX_TRIES = 100;
 /** The runs end once they have looked at so many choices of arguments. */
 const MAX_CHOICES = 50_000;
 /** An effect that is tried without its guard may never return. */
@@ -32,17 +35,24 @@ const TIMEOUT_MS = 10_000;
 /** Generated mutants and proofs check one spec many times, and the runs are costly. */
 const checkedSpecs = new WeakSet<object>();
 
-/** @throws SpecError if `running` misses an action, or disables one that would start its process. */
+/** @throws SpecError if `running` misses an action or a map, or disables a step of a process that is down. */
 export const validateRunning = (model: Model): void => {
   const { spec } = model;
   if (spec.running === undefined || checkedSpecs.has(spec)) return;
   const all = listProcesses(spec);
+  const actors = findActors(model, all);
+  rejectUnlistedCrashes(model, all);
+  tryWithTimeout(() => rejectDisabledSteps(model, actors), TIMEOUT_MS);
+  checkedSpecs.add(spec);
+};
+
+/** Leaves out the actions whose author has confirmed that they need a running process. */
+const findActors = ({ spec, actions }: Model, all: readonly Processes[]) => {
   const actors = new Map<ModelAction, Actor>();
-  for (const action of model.actions) {
+  for (const action of actions) {
     const declared: Untyped = spec.actions[action.name];
-    if (isImplicitAction(declared)) continue;
     const location = `${spec.name}.${action.name}`;
-    const actor = findActor(location, declared, all);
+    const actor = isImplicitAction(declared) ? undefined : findActor(location, declared, all);
     if (actor === undefined) continue;
     if (!action.conditions.some(({ name }) => isRunningCondition(spec, name)))
       throw new SpecError(
@@ -50,44 +60,61 @@ export const validateRunning = (model: Model): void => {
       );
     if (declared.evenIfDown !== false) actors.set(action, actor);
   }
-  tryWithTimeout(() => searchForRestarts(model, actors), TIMEOUT_MS);
-  checkedSpecs.add(spec);
+  return actors;
 };
 
-const searchForRestarts = (model: Model, actors: ReadonlyMap<ModelAction, Actor>): void => {
+/** A reader of `running` expects that no process acts after its crash. */
+const rejectUnlistedCrashes = ({ spec, actions }: Model, all: readonly Processes[]): void => {
+  for (const { name, upon: variable } of actions) {
+    if (variable === undefined || (spec.actions[name] as Untyped).fault !== "crashes") continue;
+    const { keys } = spec.state[variable];
+    if (all.some((listed) => ["all", "some"].includes(findOverlap(listed, keys)))) continue;
+    const unlisted = { variable, keys, state: spec.state, isRunning: () => true };
+    const step = actions.find((one) =>
+      ignoreSpecErrors(() => findActor(one.name, spec.actions[one.name], [unlisted])),
+    );
+    if (step !== undefined)
+      throw new SpecError(
+        `${spec.name}.running has no test for ${variable}, so a process that ${name} has stopped would still take ${step.name}. Add ${variable} to running, with the test that you gave to crashes.`,
+      );
+  }
+};
+
+/** A state of a random run, with the choices of arguments for each action. */
+interface Sample {
+  readonly state: PlainState;
+  readonly choices: readonly (readonly [ModelAction, readonly Arguments[]])[];
+  readonly enabled: readonly ModelAction[];
+}
+
+function* sampleRuns(model: Model): Generator<Sample> {
   const actions = model.actions.filter(hasFewChoices);
-  let [choices, seed] = [0, 1];
+  let [count, seed] = [0, 1];
   // The minimal standard generator of Park and Miller. Its seed is fixed, so errors are too.
   const pick = <T>(items: readonly T[]): T => {
     seed = (seed * 48_271) % 2_147_483_647;
     return items[seed % items.length];
   };
   for (let run = 0; run < RUNS && model.initials.length > 0; run++) {
-    const tries = new Map<ModelAction, number>();
-    let state = ignoreSpecErrors(() => buildState(model.variables, pick(model.initials), "init"));
-    for (let step = 0; step < MAX_RUN_STEPS && state !== undefined; step++) {
-      const before = state;
-      const enabled = actions.flatMap((action) => {
-        const offered = ignoreSpecErrors(() => listArguments(model, action, before)) ?? [];
-        choices += offered.length;
-        const actor = actors.get(action);
-        const stopped = actor ? offered.filter((args) => isStopped(actor, before, args)) : [];
-        if (actor && stopped.length > 0 && (tries.get(action) ?? 0) < MAX_TRIES) {
-          tries.set(action, (tries.get(action) ?? 0) + 1);
-          rejectRestart(model, action, actor, before, pick(stopped));
-        }
-        const possible = offered.filter((args) =>
-          ignoreSpecErrors(() => isActionEnabled(model, action, before, args)),
-        );
-        return possible.length > 0 ? [{ action, possible }] : [];
+    let next = ignoreSpecErrors(() => buildState(model.variables, pick(model.initials), "init"));
+    for (let step = 0; step < MAX_RUN_STEPS && next !== undefined && count < MAX_CHOICES; step++) {
+      const state = next;
+      const choices = actions.map(
+        (action) =>
+          [action, ignoreSpecErrors(() => listArguments(model, action, state)) ?? []] as const,
+      );
+      const possible = choices.flatMap(([action, offered]) => {
+        count += offered.length;
+        const allowed = offered.filter((args) => isEnabled(model, action, state, args));
+        return allowed.length > 0 ? [{ action, allowed }] : [];
       });
-      if (choices > MAX_CHOICES) return;
-      if (enabled.length === 0) break;
-      const { action, possible } = pick(enabled);
-      state = ignoreSpecErrors(() => applyAction(model, action, before, pick(possible)));
+      yield { state, choices, enabled: possible.map(({ action }) => action) };
+      if (possible.length === 0) break;
+      const { action, allowed } = pick(possible);
+      next = ignoreSpecErrors(() => applyAction(model, action, state, pick(allowed)));
     }
   }
-};
+}
 
 /** An instance that follows long runs of real code has huge domains. */
 const hasFewChoices = ({ parameters }: ModelAction): boolean =>
@@ -96,50 +123,102 @@ const hasFewChoices = ({ parameters }: ModelAction): boolean =>
     1,
   ) <= MAX_CHOICES;
 
-/** The search reports a test that throws, with its location. */
+// The search reports a guard or a test that throws, with its location.
+const isEnabled = (model: Model, action: ModelAction, state: PlainState, args: Arguments) =>
+  ignoreSpecErrors(() => isActionEnabled(model, action, state, args)) === true;
+
 const isStopped = (actor: Actor, state: PlainState, args: Arguments): boolean =>
   tryPredicate(() => isDown(actor, state, actor.getId(args))) === true;
 
-const rejectRestart = (
-  model: Model,
-  action: ModelAction,
-  actor: Actor,
-  before: PlainState,
-  args: Arguments,
-): void => {
-  const after = ignoreSpecErrors(() => applyAction(model, action, before, args));
-  if (after === undefined || isStopped(actor, after, args)) return;
-  const conditions = action.conditions.filter(({ name }) => !isRunningCondition(model.spec, name));
-  const isEnabled = ignoreSpecErrors(() =>
-    isActionEnabled(model, { ...action, conditions }, before, args),
-  );
-  // With a status such as oneOf("down", "follower", "leader"), many effects write one that counts
-  // as running, so only the guard shows a restart. A flag has no other use, and its guard may
-  // hold only later than these runs get.
-  if (!isEnabled && !hasSetFlag(actor, before, after, args)) return;
-  throw new SpecError(
+/** A step of a process that is down, with the guard that its author wrote. */
+interface DisabledStep {
+  readonly action: ModelAction;
+  readonly actor: Actor;
+  readonly state: PlainState;
+  readonly args: Arguments;
+}
+
+const rejectDisabledSteps = (model: Model, actors: ReadonlyMap<ModelAction, Actor>): void => {
+  const tries = new Map<ModelAction, number>();
+  const [taken, onlyIfDown] = [new Set<ModelAction>(), new Set<ModelAction>()];
+  for (const { state, choices, enabled } of sampleRuns(model)) {
+    for (const action of enabled) taken.add(action);
+    for (const [action, offered] of choices) {
+      const [actor, count = 0] = [actors.get(action), tries.get(action)];
+      const stopped = actor ? offered.filter((args) => isStopped(actor, state, args)) : [];
+      if (actor === undefined || stopped.length === 0 || count === MAX_TRIES) continue;
+      tries.set(action, count + 1);
+      const conditions = action.conditions.filter(
+        (one) => !isRunningCondition(model.spec, one.name),
+      );
+      const written = { ...action, conditions };
+      const allowed = stopped.filter((args) => isEnabled(model, written, state, args));
+      const candidates = allowed.length > 0 ? allowed : stopped;
+      const step = { action: written, actor, state, args: candidates[count % candidates.length] };
+      if (isRestart(model, step)) throw createError(model, action, "would start its process again");
+      if (allowed.length > 0 && needsStoppedProcess(model, step)) onlyIfDown.add(action);
+    }
+  }
+  // A guard such as "the leader is down" also holds for a leader that is down, but others take that step.
+  const [untaken] = [...onlyIfDown].filter((action) => !taken.has(action));
+  if (untaken)
+    throw createError(model, untaken, "has a guard that asks for its process to be down");
+};
+
+const createError = ({ spec }: Model, { name }: ModelAction, finding: string): SpecError =>
+  new SpecError(
     [
-      `${model.spec.name}.${action.name} would start its process again, but running disables it while that process is down. Add one of these to the action:`,
-      'role: "recovery", if it is a restart',
-      "evenIfDown: true, if it is a restart that need not ever happen",
+      `${spec.name}.${name} ${finding}, but running disables it while that process is down. Add one of these to the action:`,
+      'role: "recovery", if it is a restart, or a part of one',
+      "evenIfDown: true, if it is another step that happens while the process is down",
       "evenIfDown: false, if only a running process takes it",
     ].join("\n  "),
   );
+
+/**
+ * With a status such as oneOf("down", "follower", "leader"), many effects write one that counts as
+ * running, so only the guard shows a restart. A flag has no other use, and its guard may hold only
+ * later than the runs get.
+ */
+const isRestart = (model: Model, step: DisabledStep): boolean => {
+  const { action, actor, state, args } = step;
+  const after = ignoreSpecErrors(() => applyAction(model, action, state, args));
+  if (after === undefined || isStopped(actor, after, args)) return false;
+  return isEnabled(model, action, state, args) || hasSetFlag(step, after);
 };
 
 /** Whether the process would still be down without the changes to its fields of two values. */
-const hasSetFlag = (
-  { processes: { variable, state, isRunning }, getId }: Actor,
-  before: Untyped,
-  after: Untyped,
-  args: Arguments,
-): boolean => {
+const hasSetFlag = ({ actor, state: before, args }: DisabledStep, after: PlainState): boolean => {
+  const { variable, state, isRunning } = actor.processes;
   const type = state[variable].values;
   if (type.kind !== "record") return type.size === 2;
-  const [was, is] = [before, after].map((one) => one[variable][getId(args)]);
+  const [was, is] = [before, after].map((one: Untyped) => one[variable][actor.getId(args)]);
   const fields = Object.entries<Untyped>(type.fields).map(([field, { size }]) => [
     field,
     size === 2 ? was[field] : is[field],
   ]);
   return tryPredicate(() => isRunning(Object.fromEntries(fields))) === false;
+};
+
+/** Whether the guard turns false with each change of one flag or status that starts the process. */
+const needsStoppedProcess = (model: Model, { action, actor, state, args }: DisabledStep) => {
+  const { variable, state: types } = actor.processes;
+  const id = actor.getId(args);
+  const { kind, fields } = types[variable].values;
+  const listValues = ({ kind, values }: Untyped): unknown[] =>
+    kind === "boolean" || kind === "oneOf" ? values : [];
+  const changes: ((s: Untyped) => void)[] =
+    kind === "record"
+      ? Object.keys(fields).flatMap((field) =>
+          listValues(fields[field]).map((value) => (s: Untyped) => {
+            s[variable][id][field] = value;
+          }),
+        )
+      : listValues(types[variable].values).map((value) => (s) => {
+          s[variable][id] = value;
+        });
+  const started = changes
+    .map((effect) => ignoreSpecErrors(() => applyAction(model, { ...action, effect }, state, args)))
+    .filter((after): after is PlainState => after !== undefined && !isStopped(actor, after, args));
+  return started.length > 0 && !started.some((after) => isEnabled(model, action, after, args));
 };
