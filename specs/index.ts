@@ -89,6 +89,8 @@ export const catalogue: readonly Protocol[] = [
   },
   { protocol: "client-sessions", family: "consensus", load: () => import("./consensus/client-sessions.instances.ts") },
   { protocol: "raft-rejoin", family: "consensus", load: () => import("./consensus/raft/raft-rejoin.instances.ts") },
+  { protocol: "paxos-progress", family: "consensus", load: () => import("./consensus/paxos/paxos-progress.instances.ts") },
+  { protocol: "raft-progress", family: "consensus", load: () => import("./consensus/raft/raft-progress.instances.ts") },
 
   {
     protocol: "quorum-overlap",

@@ -86,6 +86,7 @@ export const topics: readonly Topic[] = [
     specs: [
       { name: "paxos", quick: "3-2-2", description: "acceptors agree on one value, although a minority may crash" },
       { name: "paxos-roles", quick: "two-acceptors", description: "Paxos with explicit proposers and learners" },
+      { name: "paxos-progress", quick: "one-ballot", description: "Paxos chooses a value while a node is down" },
       { name: "voting", quick: "3-2-2", description: "the idea of Paxos: voting in numbered ballots, without messages" },
       { name: "consensus", quick: "3", description: "the problem of agreeing on one value, without an algorithm" },
     ],
@@ -106,6 +107,7 @@ export const topics: readonly Topic[] = [
     specs: [
       { name: "raft", quick: "3-2-1-1", description: "a replicated log with an elected leader, message by message" },
       { name: "raft-disk", quick: "refined", description: "Raft with a disk that lags behind memory, as implementations have" },
+      { name: "raft-progress", quick: "one-term", description: "Raft elects a leader and commits while a server is down" },
       { name: "raft-stable", quick: "2-2", description: "Raft's liveness once the network is stable" },
       { name: "replicated-log", quick: "two", description: "what a replicated log promises its clients, without an algorithm" },
       {

@@ -13,6 +13,8 @@ const OTHER_IMPLEMENTATIONS: Readonly<Record<string, readonly string[]>> = {
   "three-phase-commit-recovery": ["quorate run three-phase-commit"],
   paxos: ["quorate run multi-paxos"],
   "paxos-roles": ["quorate run multi-paxos"],
+  "paxos-progress": ["quorate run multi-paxos"],
+  "raft-progress": ["quorate run raft"],
   "raft-stable": ["quorate run raft"],
   "raft-disk": ["quorate run raft"],
   "raft-rejoin": ["quorate run raft"],

@@ -2,6 +2,7 @@ import { buildModel } from "../../checker/model/definition/build-model.ts";
 import type { Model } from "../../checker/model/definition/model.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { isMerged } from "../specs/protocol-of.ts";
 import { isInstance } from "../support/is-instance.ts";
 
 type CatalogueInstance = Instance<AnySpec> & { readonly mutant?: string };
@@ -35,8 +36,9 @@ export const withoutLiveness = (instance: Instance<AnySpec>): Model => ({
   liveness: [],
 });
 
-/** Lists every instance and mutant of the catalogue. */
+/** Lists every instance and mutant of the catalogue, except those that need merged messages. */
 export const loadAllInstances = async (): Promise<CatalogueInstance[]> => {
   const modules = await Promise.all(catalogue.map(({ load }) => load()));
-  return modules.flatMap((exported) => Object.values(exported).filter(isInstance));
+  const all = modules.flatMap((exported) => Object.values(exported).filter(isInstance));
+  return all.filter((instance) => !isMerged(instance));
 };

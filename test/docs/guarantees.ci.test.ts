@@ -8,9 +8,9 @@ const rows = [...textOf("README.md").matchAll(/^\| (\*\*.*?):.* \| `(.*)` \| `(.
   ([, title, check, conform]) => ({ title: title.replaceAll("*", ""), check, conform }),
 );
 
-test("the README's table has the four guarantees", () => {
+test("the README's table has the five guarantees", () => {
   const titles = rows.map(({ title }) => title);
-  expect(titles).toEqual(["Agreement and validity", "Atomicity", "W + R > N"]);
+  expect(titles).toEqual(["Agreement and validity", "Termination", "Atomicity", "W + R > N"]);
 });
 
 test.for(rows)("the README's commands for $title pass", async ({ check, conform }) => {

@@ -29,6 +29,9 @@ export const DEFAULT_SETTINGS: Settings = { maxStates: 5_000 };
 
 export const SETTINGS: Readonly<Record<string, Settings>> = {
   paxos: { maxStates: 200_000 },
+  // Each generated mutant needs a proof of its recovery, which takes seconds on the larger instances.
+  "paxos-progress": { maxStates: 20_000, instances: ["one-ballot"] },
+  "raft-progress": { maxStates: 20_000, instances: ["one-term"] },
   "commit-wait": { maxStates: 10_000 },
   "multi-paxos": { maxStates: 40_000 },
   // Only its largest default instance checks the real-time order.

@@ -3,6 +3,7 @@ import { readSources } from "../../checker/loader/catalogue-digests.ts";
 import { catalogue } from "../../specs/index.ts";
 import { instance, mutant, range, spec } from "../../specs/language/index.ts";
 import { readKillRates } from "../docs/kill-rates.ts";
+import { protocolOf } from "../specs/protocol-of.ts";
 import { isInstance } from "../support/is-instance.ts";
 import { checkRecords, checkRoles, getRecordedNumbers, isTooLarge } from "./check-records.ts";
 import { rewriteNumbers } from "./rewrite-numbers.ts";
@@ -101,7 +102,8 @@ test.each(catalogue)("every recorded number of $protocol can be rewritten", asyn
     return Object.keys(recorded).length > 0 ? [{ name, recorded, found: recorded }] : [];
   });
   const sources = readSources(SPECS_FOLDER, findEntry(exported));
-  expect(rewriteNumbers(sources, renewals).size).toBeGreaterThan(0);
+  const hasNumbers = protocolOf(exported).instances.length > 0;
+  expect(rewriteNumbers(sources, renewals).size > 0).toBe(hasNumbers);
 });
 
 const rates = readKillRates();

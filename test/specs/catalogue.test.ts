@@ -6,7 +6,7 @@ import { basename, parse, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { catalogue } from "../../specs/index.ts";
-import { protocolOf } from "./protocol-of.ts";
+import { isMerged, protocolOf, wholeProtocolOf } from "./protocol-of.ts";
 
 const filesIn = (folder: string, ending: string) =>
   readdirSync(resolve(import.meta.dirname, folder), { recursive: true, encoding: "utf8" }).filter(
@@ -26,7 +26,7 @@ test("every protocol has a test of its own, in the folder of its family", () => 
 });
 
 describe.each(catalogue)("$protocol", async ({ protocol, load }) => {
-  const { functions, instances, mutants } = protocolOf(await load());
+  const { functions, instances, mutants } = wholeProtocolOf(await load());
 
   test("one exported function builds the spec of every instance", () => {
     expect(functions).toHaveLength(1);
@@ -47,13 +47,13 @@ describe.each(catalogue)("$protocol", async ({ protocol, load }) => {
     }
   });
 
-  test("all three counts of each instance are recorded", () => {
+  test("all three counts of each exact instance are recorded", () => {
     const counts = {
       states: expect.any(Number),
       generated: expect.any(Number),
       depth: expect.any(Number),
     };
-    for (const { target, options } of instances)
+    for (const { target, options } of instances.filter((one) => !isMerged(one)))
       expect([target, options.expect]).toMatchObject([target, counts]);
   });
 
@@ -66,7 +66,8 @@ describe.each(catalogue)("$protocol", async ({ protocol, load }) => {
   });
 
   test("each mutant declares its trace length, unless it breaks a witness", () => {
-    for (const { mutant, after, breaks, spec } of mutants) {
+    // With merged messages, a counterexample need not be a shortest one.
+    for (const { mutant, after, breaks, spec } of mutants.filter((one) => !isMerged(one))) {
       expect([mutant, after !== undefined]).toEqual([
         mutant,
         !Object.hasOwn(spec.witnesses ?? {}, breaks),
@@ -96,7 +97,7 @@ const NEED_A_LARGE_INSTANCE: Readonly<Record<string, readonly string[]>> = {};
 test.each(catalogue)(
   "$protocol makes its mutants from default instances",
   async ({ protocol, load }) => {
-    const { mutants } = protocolOf(await load());
+    const { mutants } = wholeProtocolOf(await load());
     const missed = mutants.filter(({ base }) => base.options.default === false);
     expect(missed.map(({ mutant }) => mutant)).toEqual(NEED_A_LARGE_INSTANCE[protocol] ?? []);
   },
@@ -107,7 +108,7 @@ const exceptions: Readonly<Record<string, string>> = {};
 
 describe("every property of the catalogue", async () => {
   const protocols = await Promise.all(
-    catalogue.map(async ({ protocol, load }) => ({ protocol, ...protocolOf(await load()) })),
+    catalogue.map(async ({ protocol, load }) => ({ protocol, ...wholeProtocolOf(await load()) })),
   );
 
   const propertiesWithout = (

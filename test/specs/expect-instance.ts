@@ -4,7 +4,7 @@ import { getConfusedRows } from "../../checker/model/audit/row-audit.ts";
 import { isScenario } from "../../checker/model/definition/scenario.ts";
 import { listOrderWarnings } from "../../checker/report/warnings/iteration-order.ts";
 import type { Result } from "../../checker/result.ts";
-import type { AnyInstance } from "./protocol-of.ts";
+import { type AnyInstance, isMerged } from "./protocol-of.ts";
 
 /** These instances are too small for some action, which another default instance takes. */
 const TOO_SMALL_FOR_SOME_ACTION = [
@@ -54,8 +54,8 @@ export const expectRecordedResult = (result: Result): void => {
 export const expectCoverage = (instance: AnyInstance, { verdict, strength }: Result): void => {
   expect(listOrderWarnings(instance.spec, ".")).toEqual([]);
   expect([...getConfusedRows(instance.spec)]).toEqual([]);
-  // Coverage is meaningful only after a complete search.
-  if (verdict !== "verified") return;
+  // Coverage is meaningful only after a complete, exact search.
+  if (verdict !== "verified" || isMerged(instance)) return;
   const neverTaken = ACTIONS_NEVER_TAKEN[instance.target];
   if (neverTaken !== undefined) expect(strength?.actionsNeverTaken).toEqual(neverTaken);
   else if (mustTakeEveryAction(instance))

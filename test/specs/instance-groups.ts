@@ -8,7 +8,7 @@ import { buildModel } from "../../checker/model/definition/build-model.ts";
 import type { Result } from "../../checker/result.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
 import { expectCoverage, expectRecordedResult } from "./expect-instance.ts";
-import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";
+import { type AnyInstance, type AnyMutant, isMerged, wholeProtocolOf } from "./protocol-of.ts";
 
 /** Instances up to this size are also counted by the reference engine, unless `check` has done so. */
 const MAX_REFERENCE_STATES = 2_000;
@@ -24,6 +24,9 @@ const COST_OF_AUDITED_STATE = 1_500;
 const REFERENCE_SLOWDOWN = 50;
 /** A mutant is searched for the property that it breaks, and then for all the others. */
 const SEARCHES_PER_MUTANT = 2;
+
+/** A search with merged messages has no recorded counts, and takes about ten seconds. */
+const COST_OF_MERGED_SEARCH = 10_000_000;
 
 /** An instance and its mutants are tested together, because each mutant needs the instance's result. */
 export interface Group {
@@ -50,6 +53,7 @@ const hasSecondOpinion = (instance: AnyInstance, { verdict, skipped = [] }: Resu
 export const estimateCost = ({ instance, mutants }: Group): number => {
   const transitions = countTransitions(instance);
   const searches = 1 + SEARCHES_PER_MUTANT * mutants.length;
+  if (isMerged(instance)) return searches * COST_OF_MERGED_SEARCH;
   const isRepeated = needsReference(instance) || transitions <= MAX_REPEATED_TRANSITIONS;
   const reference = isRepeated ? REFERENCE_SLOWDOWN * transitions : 0;
   const { states = 0 } = instance.options.expect ?? {};
@@ -58,7 +62,7 @@ export const estimateCost = ({ instance, mutants }: Group): number => {
 };
 
 export const listGroups = (exported: object): Group[] => {
-  const { instances, mutants } = protocolOf(exported);
+  const { instances, mutants } = wholeProtocolOf(exported);
   const all = new Set([...instances, ...mutants.map(({ base }) => base)]);
   return [...all].filter(isTested).map((instance) => ({
     instance,

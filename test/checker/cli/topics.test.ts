@@ -78,7 +78,7 @@ test("--quick selects one small default instance of every spec", async () => {
   const instances = await loadQuickInstances([], {});
   expect(instances.map(({ target }) => target.split("/")[0])).toEqual(protocols);
   const large = instances.filter(
-    ({ options }) => options.default === false || options.expect!.states! > 30_000,
+    ({ options }) => options.default === false || (options.expect?.states ?? 0) > 30_000,
   );
   expect(large.map(({ target }) => target)).toEqual([]);
 });

@@ -1,0 +1,16 @@
+// Paxos goes on while a node is down. Each check takes seconds, so CI makes only the smallest, and
+// tries one bug on it. The long suite checks all instances and mutants in turn.
+import { expect, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { checkMutant } from "../../../../checker/check/mutants.ts";
+import {
+  oneBallot,
+  waitsForAll,
+} from "../../../../specs/consensus/paxos/paxos-progress.instances.ts";
+
+test("paxos-progress/one-ballot is verified, but not if it waits for all nodes", async () => {
+  const base = await check(oneBallot);
+  expect(base.verdict, base.message).toBe("verified");
+  const result = await checkMutant(waitsForAll, { base });
+  expect(result, result.message).toMatchObject({ killed: true, asPromised: true });
+});
