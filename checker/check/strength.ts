@@ -1,6 +1,6 @@
 // Builds the coverage notes of a complete search.
 import { AT, getRole, INTERNAL, isImplicitAction } from "../../specs/language/process-metadata.ts";
-import { isDiscardAction, isRunningCondition } from "../../specs/language/running.ts";
+import { isAddedByRunning, isRunningCondition } from "../../specs/language/running.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { isBookkeeping, listPartsWithInternals } from "../model/definition/part-internals.ts";
 import { countValues, type Schema } from "../model/schema/schema.ts";
@@ -29,7 +29,7 @@ export const measureStrength = (
       .filter(([name, times]) => times === 0 && isDeclared(name))
       .map(([name]) => name),
     ...coverage,
-    guardsAlwaysTrue: coverage.guardsAlwaysTrue.filter((guard) => !isAddedByRunning(model, guard)),
+    guardsAlwaysTrue: coverage.guardsAlwaysTrue.filter((guard) => !isGuardOfRunning(model, guard)),
     premisesNeverHeld: [...coverage.premisesNeverHeld, ...unmetLivenessPremises],
     ...(model.symmetric.length > 0 ? adjustForSymmetry(model, coverage, search.stateAt!(0)) : {}),
     witnesses: Object.fromEntries(
@@ -48,8 +48,8 @@ export const measureStrength = (
 };
 
 /** `guard` is the name of an action, or has the form `action.condition`. */
-const isAddedByRunning = ({ spec }: Model, guard: string): boolean =>
-  isDiscardAction(spec.actions[guard]) || isRunningCondition(spec, guard.split(".").at(-1));
+const isGuardOfRunning = ({ spec }: Model, guard: string): boolean =>
+  isAddedByRunning(spec.actions[guard]) || isRunningCondition(spec, guard.split(".").at(-1));
 
 /** Lists the paths of the positions that cannot change, because their loop has only one step. */
 const listFixedPositions = ({ variables }: Model): Set<string> => {

@@ -4,6 +4,7 @@
 // activates one mutant at a time, and checks whether any verdict changes. If none does, it tries
 // the larger instances by random search (random-search.ts).
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { isAddedByRunning } from "../../specs/language/running.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { NO_GROWTH_OPTION } from "../check/build-profile.ts";
 import { checkTrustingCatalogue, checkWithoutAudits } from "../check/check.ts";
@@ -162,12 +163,13 @@ const mapActionCallbacks = (
   instance: AnyInstance,
   replace: (callback: Callback) => Callback,
 ): AnyInstance => {
+  // What `running` adds says which faults exist, and is no part of the design.
   const mapCallback = (value: unknown) =>
-    typeof value === "function" ? replace(value as Callback) : value;
+    typeof value === "function" && !isAddedByRunning(value) ? replace(value as Callback) : value;
   const mapParam = (param: Untyped) =>
     param?.of && param.from ? { ...param, from: mapCallback(param.from) } : param;
   const actions = mapValues(instance.spec.actions ?? {}, (action) => {
-    if (!action || action.when === false) return action;
+    if (!action || action.when === false || isAddedByRunning(action)) return action;
     const { guard, effect, params } = action;
     return {
       ...action,

@@ -138,7 +138,7 @@ const inferBy = (location: string, action: Untyped, all: readonly Processes[]): 
   ];
   throw new SpecError(
     [
-      `${location}: running needs to know which process takes this step. Add one of these to the action:`,
+      `${location}: running needs to know which process takes this step, but it has no by. Add one of these to the action:`,
       `${choices.join(" or ") || "by: () => theProcess"}, if that process must be running`,
       'role: "recovery", if the step starts a process again',
       "evenIfDown: true, if no process of running takes it, as with a client's step or a partition",

@@ -20,10 +20,11 @@ type Untyped = any;
 /** Marks what this file adds, so that a mutant or a derived spec can be compiled again. */
 const GENERATED = Symbol.for("quorate.generatedByRunning");
 
-const isGenerated = (member: Untyped): boolean => member?.[GENERATED] === true;
+/** Whether `running` has added this action, condition or entry of `fairness`. */
+export const isAddedByRunning = (member: Untyped): boolean => member?.[GENERATED] === true;
 
 const removeGenerated = (named: object): Untyped =>
-  Object.fromEntries(Object.entries(named).filter(([, member]) => !isGenerated(member)));
+  Object.fromEntries(Object.entries(named).filter(([, member]) => !isAddedByRunning(member)));
 
 /** The name of the condition that `running` adds for a map of processes. */
 export const nameRunningCondition = (variable: string): string => `${variable}Running`;
@@ -32,11 +33,8 @@ export const nameRunningCondition = (variable: string): string => `${variable}Ru
 export const isRunningCondition = (spec: object, name: string | undefined): boolean =>
   Object.keys((spec as Untyped).running ?? {}).some((variable) => name === nameRunningCondition(variable));
 
-/** Whether this is the action that discards the messages for a process that is down. */
-export const isDiscardAction = (action: unknown): boolean => isGenerated(action);
-
 export const hasRunningCondition = (action: Untyped): boolean =>
-  typeof action?.guard === "object" && Object.values(action.guard ?? {}).some(isGenerated);
+  typeof action?.guard === "object" && Object.values(action.guard ?? {}).some(isAddedByRunning);
 
 /** Returns the action as its author wrote it. */
 const removeCondition = (action: Untyped): Untyped => {

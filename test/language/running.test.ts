@@ -1,7 +1,7 @@
 // Tests `running`, and the `atMost` of `crashes`. running.ci.test.ts compares them with guards that
 // are written out, on generated specs.
 import { describe, expect, test } from "vitest";
-import { check, checkMutant, follow, resultText } from "../../checker/index.ts";
+import { check, checkMutant, follow, resultText, tours } from "../../checker/index.ts";
 import type { Untyped } from "../../checker/model/schema/schema.ts";
 import {
   type AnySpec,
@@ -20,6 +20,7 @@ import {
   unordered,
 } from "../../specs/language/index.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { replicate } from "./replicate.ts";
 
 const options = { deadlockAllowed: "only the properties matter" };
@@ -97,6 +98,15 @@ describe("a node that is down", () => {
       breaks: "commits",
     });
     expect(changed.actions.write.guard).toBeTypeOf("function");
+  });
+
+  test("has its messages discarded in tours, and in a search that resumes", async () => {
+    const names = tours(majority).tests.flatMap(({ steps }) => steps.map(({ name }) => name));
+    expect(names).toContain("networkDiscards");
+    const checkpoint = temporaryFolder();
+    await checkQuickly(majority, { checkpoint, states: 40 });
+    const resumed = await checkQuickly(majority, { checkpoint });
+    expect(resumed).toMatchObject({ states: 159, checkpoint: { from: expect.any(Number) } });
   });
 
   test("may not act in code that follows the spec", () => {

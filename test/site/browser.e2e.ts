@@ -306,12 +306,14 @@ describe("the playground", () => {
       const target = (await page.locator("[name=instance] option:checked").textContent())!.trim();
       const module = await catalogue.find(({ protocol }) => protocol === name)!.load();
       const instances = [...classifyExports(module).instances.values()];
-      const { verdict = "verified", states } = instances.find((each) => each.target === target)!
-        .options.expect!;
+      const { verdict = "verified", states } =
+        instances.find((each) => each.target === target)!.options.expect ?? {};
       await press("Check");
       const status = await waitForResult();
       const report = await page.locator(".playground pre").textContent();
-      expect.soft(report, status).toContain(`${verdict} ${target} states=${states} `);
+      // An instance with merged messages records no counts.
+      const count = states === undefined ? "" : `${states} `;
+      expect.soft(report, status).toContain(`${verdict} ${target} states=${count}`);
       if (verdict !== "verified") await viewer().locator("h1").waitFor();
       await expect.poll(readTypes).not.toBe("Checking types…");
       expect.soft(await readTypes(), name).toBe("No type errors.");

@@ -168,7 +168,7 @@ const rejectDisabledSteps = (model: Model, actors: ReadonlyMap<ModelAction, Acto
 const createError = ({ spec }: Model, { name }: ModelAction, finding: string): SpecError =>
   new SpecError(
     [
-      `${spec.name}.${name} ${finding}, but running disables it while that process is down. Add one of these to the action:`,
+      `${spec.name}.${name} ${finding}, but without role: "recovery", running disables it while that process is down. Add one of these to the action:`,
       'role: "recovery", if it is a restart, or a part of one',
       "evenIfDown: true, if it is another step that happens while the process is down",
       "evenIfDown: false, if only a running process takes it",

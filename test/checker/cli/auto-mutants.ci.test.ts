@@ -312,3 +312,19 @@ test.each([
     stderr: expect.stringContaining(message),
   });
 });
+
+test("mutants --auto leaves the test of running alone", async () => {
+  const language = "specs/language/index.ts";
+  const source = readFileSync(join(import.meta.dirname, "../../language/replicate.ts"), "utf8");
+  write(
+    "running/replicate.ts",
+    `${source.replace(`../../${language}`, built(language))}
+import { instance } from "${built(language)}";
+export const majority = instance(replicate, { needed: 2 }, { deadlockAllowed: "it ends" });`,
+  );
+  const { mutants } = await runAutoMutants("./running/replicate.ts", "--random-time", "0");
+  expect(mutants.map(({ original }) => original)).toContain("s.network.consume(m)");
+  const runningLine = source.split("\n").findIndex((text) => text.includes("running: {")) + 1;
+  expect(runningLine).toBeGreaterThan(0);
+  expect(mutants.map(({ line }) => line)).not.toContain(runningLine);
+});
