@@ -1,5 +1,6 @@
 // A search with merged messages that advances in turns beside an exact one, and may go on after it.
 // It holds no reference to the exact search, so that one's memory can be freed before the last turn.
+
 import type { MergedSearch } from "../engines/merged/merged-search.ts";
 import { findRefusal } from "../engines/merged/refusals.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -9,6 +10,7 @@ import type { ProjectionCounter } from "../search/search.ts";
 import { skipSeconds } from "./engine-run.ts";
 import { type Evidence, findError, getStopReason, isOpen } from "./evidence.ts";
 import { addMergedEvidence, buildMergedReport, isSettled, listDecided } from "./merged-evidence.ts";
+import { addRecoveryProgress } from "./recovery-progress.ts";
 import { addSideViolations, mayReport } from "./side-violations.ts";
 
 export class MergedTurns {
@@ -109,8 +111,12 @@ export class MergedTurns {
     this.#isReleased = false;
     search.decidedElsewhere = this.#decidedElsewhere;
     search.areRealLoopsKnown = this.#areRealLoopsKnown;
+    search.triesLowerBounds = this.#options.engine === "auto";
     search.maxWork = maxWork;
-    const { ending, seconds } = await runSearch(search, limits);
+    const { ending, seconds } = await runSearch(
+      search,
+      addRecoveryProgress(this.#model, search, limits),
+    );
     this.#ending = ending;
     const keepsStates = ending === "turnOver" || ending === "states";
     this.#sample = !keepsStates && this.stopReason ? search.sampleStates() : undefined;

@@ -15,8 +15,9 @@ import {
   type ResultSummary,
 } from "../report/last-line.ts";
 import { QuickOverview } from "../report/quick-overview.ts";
-import { formatBriefResult, formatResult } from "../report/result-text.ts";
+import { formatBriefResult, formatExplainedTrace, formatResult } from "../report/result-text.ts";
 import { isStuckWarning } from "../report/stuck-text.ts";
+import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { Result, Trace } from "../result.ts";
 import type { CiReporter } from "./ci-reporter.ts";
 import { type CheckFlags, isDocumentReporter } from "./flags.ts";
@@ -126,6 +127,18 @@ export class ResultPrinter {
     }
     if (overview !== undefined) this.out.write(overview.add(result, isScenario(instance)));
     return { result, instance, saved, text };
+  }
+
+  /** Shows a rising run while the check goes on. Standard output gets it with the result. */
+  printEarlyRun(run: Trace, instance: AnyInstance): void {
+    const { cwd } = this.#run;
+    const context = {
+      ...createStdoutContext(saveTraces([run], cwd), instance, cwd),
+      colors: chooseColors(process.stderr, process.env),
+      hidden: this.#flags.hide ?? [],
+    };
+    const heading = `${escapeControlCharacters(instance.target)}: found this run. The check goes on, and Ctrl-C ends it`;
+    process.stderr.write(`${[heading, ...formatExplainedTrace(run, context)].join("\n")}\n`);
   }
 
   addToCiReport(printed: PrintedResult): void {

@@ -1,15 +1,31 @@
 // Formats the progress line of an exhaustive search.
-import type { Progress } from "../result.ts";
+import type { Progress, RecoveryProgress } from "../result.ts";
+import { formatBound } from "./merged-text.ts";
+import { escapeControlCharacters } from "./text-layout.ts";
 
 /**
  * For example: `1.2 M states, 350 k/s, queue 40 k, depth 12 (+30 %), 3 s  raft/3-2`. The percentage
  * compares the number of states at this depth with that at the previous one.
  */
 export const formatProgress = (target: string, progress: Progress, columns: number): string => {
-  const { states, seconds } = progress;
-  const line = `${abbreviateCount(states)} states, ${formatDetails(progress)}, ${Math.floor(seconds)} s${formatBottleneck(progress)}  ${target}`;
+  const { states, seconds, recovery } = progress;
+  const counts = recovery
+    ? formatRecovery(recovery)
+    : `${abbreviateCount(states)} states, ${formatDetails(progress)}`;
+  const line = `${counts}, ${Math.floor(seconds)} s${formatBottleneck(progress)}  ${target}`;
   return line.slice(0, Math.max(0, columns - 1));
 };
+
+/** For example: `40 k merged states, recovery of elected: 120 k more, also trying term 2`. */
+const formatRecovery = ({ states, proof, lowerBound }: RecoveryProgress): string =>
+  [
+    `${abbreviateCount(states)} merged states`,
+    proof &&
+      `recovery of ${escapeControlCharacters(proof.property)}: ${abbreviateCount(proof.states)} more`,
+    lowerBound && `also trying ${formatBound(lowerBound)}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
 
 const formatDetails = (progress: Progress): string => {
   const { states, depth, queue, seconds, growth, nodes, unauditedStates } = progress;

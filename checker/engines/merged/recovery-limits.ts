@@ -60,7 +60,7 @@ export class RecoveryLimits {
         ),
     );
     for (const field of leaders) {
-      const limit = yield* evidence.requireCounts(counter.log, field);
+      const limit = yield* evidence.requireCounts(counter.log, field, false);
       if (limit !== undefined) return limit;
     }
     return undefined;

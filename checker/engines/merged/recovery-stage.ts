@@ -13,6 +13,7 @@
 // A system that has recovered may time out too, or get a request that needs a new term. Those steps could go on
 // forever in a correct design, so they are no exits. The stage lists them apart, as its *later steps*.
 
+import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
@@ -20,16 +21,18 @@ import { CUT, listStates } from "../../search/state-graph.ts";
 import { isSubset, type MessageBits, toBit, unite } from "../real/bit-sets.ts";
 import { type CalmScope, mayRequest } from "../real/calm-graph.ts";
 import type { RealSteps } from "../real/real-steps.ts";
-import type { StepKinds, StepType } from "../real/step-kinds.ts";
-import { Guides } from "./guided-search.ts";
+import type { StepKind, StepKinds, StepType } from "../real/step-kinds.ts";
+import { Guides, ReversedGraph } from "./guided-search.ts";
 import { LivenessProver } from "./liveness-prover.ts";
 import type { Loop } from "./loops.ts";
 import { type CalmRules, MergedGraph } from "./merged-graph.ts";
 import type { MergedInstance, MergedSteps } from "./merged-steps.ts";
+import type { MergedTuning } from "./tuning.ts";
 
 /** A term that rises without any timeout is found much sooner depth first, so some expansions go that way. */
 const DEPTH_FIRST_STATES = 1_000;
 const GROWTH_BETWEEN_DIVES = 4;
+const STATES_BETWEEN_PAUSES = 16;
 
 /** A round ends once each timeout that was enabled at its start has fired, or may have been disabled. */
 interface Round {
@@ -84,7 +87,12 @@ export interface StageContext {
   readonly steps: MergedSteps;
   readonly real: RealSteps;
   readonly kinds: StepKinds;
+  /** A cache of `kinds`, by the number of the instance. */
+  readonly kindOfInstance: StepKind[];
+  readonly tuning: MergedTuning;
   readonly hasPairs: boolean;
+  /** The stages whose graphs another proof can use, by their entries. */
+  readonly shared: Map<string, Stage>;
 }
 
 export class Stage implements CalmRules {
@@ -92,7 +100,7 @@ export class Stage implements CalmRules {
   /** For `listExits`, they must all have the same round. */
   readonly entries: readonly Entry[];
   /** The state to which each of them leads, or `CUT`. */
-  readonly entered: number[] = [];
+  readonly entered: number[];
   /** The first step that ends the proof. The graph is then incomplete. */
   cut: CutMove | undefined;
   prover: LivenessProver | undefined;
@@ -102,12 +110,20 @@ export class Stage implements CalmRules {
   readonly #met: number[] = [];
   /** Set for the states in which the premise may hold, or that a run may enter while it owes the goal. */
   readonly #raised: number[] = [];
-  readonly #origins: Entry[] = [];
+  /** For each state, the position of an entry from which the graph leads there. */
+  readonly #origins: number[];
+  /** Set once another bound has cut off a step that need not happen. */
+  #isBounded: boolean;
   #currentEntry: Entry;
   #owing: Int32Array | undefined;
 
-  constructor(context: StageContext, goal: Goal, entries: readonly Entry[]) {
-    this.graph = new MergedGraph(context.steps, context.hasPairs, new Map(), this);
+  /** `twin` is a proved stage with the same graph, for another goal or round. */
+  constructor(context: StageContext, goal: Goal, entries: readonly Entry[], twin?: Stage) {
+    this.graph = twin?.graph ?? new MergedGraph(context.steps, context.hasPairs, new Map(), this);
+    this.prover = twin?.prover;
+    this.entered = twin?.entered ?? [];
+    this.#origins = twin === undefined ? [] : twin.#origins;
+    this.#isBounded = twin !== undefined && twin.#isBounded;
     this.#context = context;
     this.#goal = goal;
     this.entries = entries;
@@ -132,12 +148,13 @@ export class Stage implements CalmRules {
 
   /** Returns an entry from which the graph leads to a state. */
   findOrigin(state: number): Entry {
-    return this.#origins[state] ?? this.entries[0];
+    return this.entries[this.#origins[state] ?? 0];
   }
 
   /** Like a timeout, a postponed request ends the stage. */
-  classify({ action, step }: MergedInstance, state: number): StepType {
-    const kind = this.#context.kinds.get(action, step.args);
+  classify({ action, step, number }: MergedInstance, state: number): StepType {
+    const { kinds, kindOfInstance } = this.#context;
+    const kind = (kindOfInstance[number] ??= kinds.get(action, step.args));
     if (!kind.isRequest) return kind.type;
     return mayRequest(this.#goal.scope, kind, this.#mayOwe(state)) ? "ordinary" : "timeout";
   }
@@ -151,7 +168,7 @@ export class Stage implements CalmRules {
 
   noteCut(state: number, instance: MergedInstance, leavesTypes: boolean): void {
     const isFair = this.#context.kinds.get(instance.action, instance.step.args).constraints !== 0n;
-    if (!leavesTypes && !isFair) this.#goal.isBounded = true;
+    if (!leavesTypes && !isFair) this.#isBounded = true;
     else if (state === CUT)
       this.cut ??= { ...this.#currentEntry, leavesTypes, origin: this.#currentEntry };
     else {
@@ -163,11 +180,12 @@ export class Stage implements CalmRules {
   /** Finds all states, unless it meets a `cut` first. */
   *explore(): Generator<void, void> {
     const { graph } = this;
-    for (const entry of this.entries) {
+    if (this.prover !== undefined) return yield* this.#markStates();
+    for (const [i, entry] of this.entries.entries()) {
       this.#currentEntry = entry;
       const state = graph.addEntry(entry.source, entry.possible, entry.instance);
       this.entered.push(state);
-      if (state !== CUT) this.#origins[state] ??= entry;
+      if (state !== CUT) this.#origins[state] ??= i;
       if (state !== CUT && entry.owes) this.#raised[state] = 1;
       yield;
     }
@@ -176,17 +194,36 @@ export class Stage implements CalmRules {
       while (graph.waitingCount > 0 && this.cut === undefined) {
         if (++expansions > diveAt + DEPTH_FIRST_STATES) diveAt = GROWTH_BETWEEN_DIVES * expansions;
         const state = graph.expandNext(expansions > diveAt);
-        graph.visitSuccessors(state, (next) => (this.#origins[next] ??= this.findOrigin(state)));
+        graph.visitSuccessors(state, (next) => (this.#origins[next] ??= this.#origins[state]));
         yield;
       }
     } while (this.cut === undefined && this.#spreadObligations());
   }
 
+  /** Evaluates the goal in the states of a twin's graph. */
+  *#markStates(): Generator<void, void> {
+    for (let state = 0; state < this.graph.table.count; state++) {
+      if (!this.graph.isWithinBounds(state)) continue;
+      this.graph.load(state);
+      try {
+        this.isFinal(state);
+      } catch (error) {
+        throw new SpecError(error instanceof Error ? error.message : String(error));
+      }
+      if (state % STATES_BETWEEN_PAUSES === 0) yield;
+    }
+    for (const [i, state] of this.entered.entries())
+      if (state !== CUT && this.entries[i].owes) this.#raised[state] = 1;
+  }
+
   /** Returns the loops in which a run may miss the goal without another timeout. */
   *prove(): ReturnType<LivenessProver["prove"]> {
     const { model, steps, real, kinds } = this.#context;
-    this.prover = new LivenessProver(model, steps, new Guides(real, this.graph), kinds.labels);
-    yield* this.prover.graph.build();
+    this.#goal.isBounded ||= this.#isBounded;
+    if (this.prover === undefined) {
+      this.prover = new LivenessProver(model, steps, new Guides(real, this.graph), kinds.labels);
+      yield* this.prover.graph.build();
+    }
     const attempt = yield* this.prover.prove(this.#goal.index, this.table);
     this.idleActions = attempt.idleActions;
     return attempt;
@@ -203,6 +240,20 @@ export class Stage implements CalmRules {
       this.#findOwing(),
       round,
       createEntry,
+    );
+  }
+
+  /** Lists the entries after which a timeout may end this stage, in any round. Call `prove` first. */
+  *listUnfinishedEntries(): Generator<void, Entry[]> {
+    const last: number[] = [];
+    yield* this.prover!.visitLastWaits(this.#goal.index, this.table, this.#findOwing(), (wait) => {
+      for (const state of wait.states) last.push(state);
+    });
+    const reversed = new ReversedGraph(this.graph);
+    yield* reversed.build();
+    const distances = reversed.measureDistances(last);
+    return this.entries.filter(
+      (_, i) => this.entered[i] === CUT || distances[this.entered[i]] >= 0,
     );
   }
 

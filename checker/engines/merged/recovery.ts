@@ -24,6 +24,7 @@
 // out, and a second one follows them. If they take ever more terms, the result names them as not checked.
 //
 // "Recovery beyond a bound" in docs/explanation/how-the-checker-works.md has the theorem.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
@@ -36,6 +37,7 @@ import {
   type CalmScope,
   createCalmSteps,
   FULL_SCOPE,
+  listPositions,
   type Position,
 } from "../real/calm-graph.ts";
 import { RandomCalmRuns } from "../real/random-calm-runs.ts";
@@ -52,6 +54,7 @@ import { type Entry, type Goal, listCrossings, type StageContext } from "./recov
 import * as text from "./recovery-text.ts";
 import { findTerms, type InnerNumbers, RiseCounter } from "./rise-counter.ts";
 import { listEntries, Obstacle, StageWalk } from "./stage-walk.ts";
+import type { MergedTuning } from "./tuning.ts";
 
 /** The cases of a property share these runs. */
 const AUDIT_RUNS = 60;
@@ -63,8 +66,8 @@ const STEM_SEED = 3;
 /** Of this many random runs with later steps, those that recover worst are searched for a bug. */
 const LATER_RUNS = 30;
 const SEARCHED_LATER_RUNS = 3;
-/** If such a run goes this far above the recovery, the later steps will hardly come to an end. */
-const ENDLESS_RISE = 3;
+/** If the term rises this often after one of them has recovered, the later steps will hardly come to an end. */
+const ENDLESS_RISES = 2;
 /** Above the recovery, the proof of the later steps gives up after this many states. Without such a run, it gets more. */
 const MAX_STATES_IF_ENDLESS = 10_000;
 const MAX_STATES_ABOVE_RECOVERY = 200_000;
@@ -107,6 +110,7 @@ export class Recovery {
   #numbers: InnerNumbers | undefined;
   /** These hold the memory of the case that is being proved. */
   #calm: CalmGraph | undefined;
+  #walk: StageWalk | undefined;
   #tasks: readonly { readonly bytes: number }[] = [];
 
   constructor(
@@ -115,9 +119,19 @@ export class Recovery {
     real: RealSteps,
     inner: LivenessProver,
     guides: Guides,
+    tuning: MergedTuning,
   ) {
     const kinds = new StepKinds(model, inner.graph.stepLabels);
-    this.#context = { model, steps, real, kinds, hasPairs: guides.graph.sets.hasPairs };
+    this.#context = {
+      model,
+      steps,
+      real,
+      kinds,
+      kindOfInstance: [],
+      shared: new Map(),
+      tuning,
+      hasPairs: guides.graph.sets.hasPairs,
+    };
     this.#inner = inner;
     this.#guides = guides;
     this.#calmSteps = createCalmSteps(model);
@@ -125,9 +139,19 @@ export class Recovery {
 
   get bytes(): number {
     const numberBytes = 8 * this.#inner.graph.states * (this.#numbers?.columns.size ?? 0);
-    return this.#tasks.reduce(
+    return [...this.#tasks, ...this.#context.shared.values()].reduce(
       (sum, { bytes }) => sum + bytes,
       numberBytes + (this.#calm?.bytes ?? 0),
+    );
+  }
+
+  /** Says which property is being proved, and how many states its stages have had. */
+  get progress(): { readonly property: string; readonly states: number } | undefined {
+    return (
+      this.#calm && {
+        property: this.#calm.model.liveness[0].name,
+        states: this.#walk?.exploredStates ?? 0,
+      }
     );
   }
 
@@ -153,7 +177,7 @@ export class Recovery {
       if (!(error instanceof SpecError) || error instanceof EngineDifference) throw error;
       return { obstacle: text.describeError(error.message), isFinal: true };
     } finally {
-      this.#calm = undefined;
+      this.#calm = this.#walk = undefined;
       this.#tasks = [];
     }
   }
@@ -178,9 +202,7 @@ export class Recovery {
     if (first.goal.laterActions.size === 0) return yield* this.#buildProof(one, first);
 
     const recoveryTop = Math.max(...log.highest);
-    const { starts, top } = yield* this.#takeLaterRuns(one);
-    const isEndless =
-      top >= Math.min(recoveryTop + ENDLESS_RISE, ...log.fields.map(({ end }) => end));
+    const { starts, isEndless } = yield* this.#takeLaterRuns(one);
     const maxStates = isEndless ? MAX_STATES_IF_ENDLESS : MAX_STATES_ABOVE_RECOVERY;
     const isHopeless = isEndless && first.walk.states > maxStates;
     const scope = { ...first.goal.scope, followsAll: true };
@@ -256,6 +278,7 @@ export class Recovery {
       audit.addGraph(stage.graph);
       if (isTooLong({ goal, counter, walk })) throw new Obstacle(text.TOO_MANY_STAGES);
     });
+    this.#walk = walk;
     this.#tasks = [counter, walk];
     try {
       yield* counter.addInnerGraph(this.#inner.graph, numbers);
@@ -294,20 +317,29 @@ export class Recovery {
     };
   }
 
-  /** Takes random runs with later steps. Returns the ends of those that recover worst, and the highest term. */
-  *#takeLaterRuns({ calm, numbers }: Case): Generator<void, { starts: Position[]; top: number }> {
+  /** Takes random runs with later steps. Returns the ends of those that recover worst. */
+  *#takeLaterRuns({
+    calm,
+    numbers,
+  }: Case): Generator<void, { starts: Position[]; isEndless: boolean }> {
     calm.scope = FULL_SCOPE;
     const random = new RandomCalmRuns(calm, STEM_SEED);
     const ends: { end: Position; failedWaits: number }[] = [];
     for (let i = 0; i < LATER_RUNS; i++) {
       const start = yield* random.takeFaults(this.#context.real.initials, MAX_RANDOM_STEM_STEPS);
-      const end = yield* random.goOnCalmly(start);
+      const end = yield* random.goOnCalmly(yield* random.goOnCalmly(start));
       ends.push({ end, failedWaits: yield* random.countFailedWaits(end) });
     }
+    const countLaterRises = (end: Position): number => {
+      const positions = listPositions(end);
+      const recovered = positions.findIndex(({ hasCrossed, owes }) => hasCrossed && !owes);
+      const later = recovered < 0 ? [] : positions.slice(recovered);
+      return new Set(later.map((at) => readHighest(numbers.terms, calm.decode(at)))).size - 1;
+    };
     ends.sort((a, b) => b.failedWaits - a.failedWaits);
     return {
       starts: ends.slice(0, SEARCHED_LATER_RUNS).map(({ end }) => end),
-      top: Math.max(...ends.map(({ end }) => readHighest(numbers.terms, calm.decode(end)))),
+      isEndless: ends.some(({ end }) => countLaterRises(end) >= ENDLESS_RISES),
     };
   }
 

@@ -22,8 +22,9 @@ export class Obstacle extends Error {
 }
 
 const getRoundKey = ({ round }: Entry): string => `${round.fired} ${round.owed}`;
-const getKey = (entry: Entry): string =>
-  `${entry.source} ${entry.possible.toString(32)} ${entry.instance.number} ${entry.owes} ${getRoundKey(entry)}`;
+const getStepKey = ({ source, possible, instance }: Entry): string =>
+  `${source} ${possible.toString(32)} ${instance.number}`;
+const getKey = (entry: Entry): string => `${getStepKey(entry)} ${entry.owes} ${getRoundKey(entry)}`;
 
 const groupByRound = (entries: Iterable<Entry>): Entry[][] => {
   const groups = new Map<string, Entry[]>();
@@ -55,11 +56,17 @@ export class StageWalk {
   #laterSteps: Entry[] = [];
   #stage: Stage | undefined;
   #exitCount = 0;
+  #exploredStates = 0;
 
   constructor(context: StageContext, goal: Goal, visit: StageVisitor) {
     this.#context = context;
     this.#goal = goal;
     this.#visit = visit;
+  }
+
+  /** Unlike `states`, this includes the stage that is being explored. */
+  get exploredStates(): number {
+    return this.#exploredStates + (this.#stage?.graph.table.count ?? 0);
   }
 
   get bytes(): number {
@@ -95,18 +102,46 @@ export class StageWalk {
       frontiers.add(frontier);
       if (this.#goal.scope.followsAll) for (const key of byKey.keys()) this.#followed.add(key);
 
-      entries = [];
-      let mayMissGoal = false;
-      for (const group of groupByRound(byKey.values())) {
-        const stage = yield* this.#proveStage(group);
-        yield* this.#addStage(stage);
-        for (const exit of yield* stage.listExits()) entries.push(exit);
-        mayMissGoal ||= stage.mayMissGoal;
-        this.#exitCount = byKey.size + entries.length;
-      }
+      this.#exitCount = byKey.size;
+      const { exits, mayMissGoal } = yield* this.#proveRounds(groupByRound(byKey.values()));
+      entries = exits;
       yield* this.#followOneRun(entries.at(-1));
       if (mayMissGoal) harmless.clear();
       else for (const key of byKey.keys()) harmless.add(key);
+    }
+  }
+
+  /** Proves one stage for each group of entries. */
+  *#proveRounds(first: Entry[][]): Generator<void, { exits: Entry[]; mayMissGoal: boolean }> {
+    const { statesBeforeJoining, minJoinedRounds } = this.#context.tuning;
+    const exits: Entry[] = [];
+    let [groups, mayMissGoal] = [first, false];
+    let joinAt = this.states + statesBeforeJoining;
+    while (groups.length > 0) {
+      const isJoining = this.states >= joinAt && groups.length >= minJoinedRounds;
+      if (isJoining) joinAt = Number.POSITIVE_INFINITY;
+      const stage = yield* isJoining
+        ? this.#tryJointStage(groups.flat())
+        : this.#proveStage(groups.shift()!);
+      if (stage === undefined) continue;
+      yield* this.#addStage(stage);
+      mayMissGoal ||= stage.mayMissGoal;
+      if (isJoining) groups = groupByRound(yield* stage.listUnfinishedEntries());
+      else for (const exit of yield* stage.listExits()) this.#exitCount = exits.push(exit);
+    }
+    return { exits, mayMissGoal };
+  }
+
+  /**
+   * The stages of different rounds often have nearly the same states, and the round matters only to a run that times
+   * out again. One graph for all is less precise, so its failure proves nothing.
+   */
+  *#tryJointStage(entries: readonly Entry[]): Generator<void, Stage | undefined> {
+    try {
+      return yield* this.#proveStage(entries);
+    } catch (error) {
+      if (error instanceof Obstacle) return undefined;
+      throw error;
     }
   }
 
@@ -131,13 +166,27 @@ export class StageWalk {
 
   /** Throws unless every run of the stage meets its goal, or goes on to a timeout. */
   *#proveStage(entries: readonly Entry[]): Generator<void, Stage> {
-    const stage = (this.#stage = new Stage(this.#context, this.#goal, entries));
+    this.#exploredStates = this.exploredStates;
+    const { shared, tuning } = this.#context;
+    // The graph of `eventually` ends at its goal, and a postponed request depends on that too.
+    const isShared =
+      this.#goal.kind !== "eventually" &&
+      this.#goal.scope.postponed.size === 0 &&
+      entries.length > 1;
+    const key = isShared ? entries.map(getStepKey).join() : "";
+    const stage = (this.#stage = new Stage(this.#context, this.#goal, entries, shared.get(key)));
     yield* stage.explore();
     if (stage.cut !== undefined) throw this.#createCutObstacle(stage.cut);
     const { suspects, obstacle } = yield* stage.prove();
     if (stage.graph.error !== undefined) throw new Obstacle(text.describeError(stage.graph.error));
     const origin = stage.findOrigin(suspects[0]?.states[0] ?? 0);
     if (obstacle !== undefined) throw new Obstacle(text.describeBeyond(obstacle), origin);
+    const sharedStates = [stage, ...shared.values()].reduce(
+      (sum, { graph }) => sum + graph.table.count,
+      0,
+    );
+    if (isShared && !shared.has(key) && sharedStates <= tuning.maxSharedStates)
+      shared.set(key, stage);
     return stage;
   }
 

@@ -11,7 +11,8 @@
 // So for each step that can raise a term again and again, retry-walks.ts must find a real run in which it
 //
 // 1. raises the term from above the highest value of the recovery,
-// 2. raises it more often than in any run of the proof, and
+// 2. uses nothing up: between two of its steps no other number or list changes, or else it takes more steps than in
+//    any run of the proof, and
 // 3. leaves out no single term on the way, as with the guard `term !== 3`.
 //
 // Walks that miss such a run can only cost a proof. This is a safeguard, and no part of the theorem, which is about
@@ -72,7 +73,7 @@ export class RetryEvidence {
       if (limit !== undefined) return limit;
     }
     for (const field of log.fields) {
-      const limit = yield* this.requireCounts(log, field);
+      const limit = yield* this.requireCounts(log, field, true);
       if (limit !== undefined) return limit;
       for (const raiser of log.select(field).filter(hasSeveralResults)) {
         const gap = yield* this.#rejectGap(log, raiser);
@@ -117,21 +118,31 @@ export class RetryEvidence {
     return this.#describeStop(raiser, Math.max(...(reached.size > 0 ? reached : raiser.to)));
   }
 
-  /** Rule 2, for each retry, for all processes that take its action, and for all fair steps together. */
-  *requireCounts(log: RiseLog, field: NumberField): Generator<void, NumberLimit | undefined> {
-    const raisers = log
+  /**
+   * Rule 2, for each retry, for all processes that take its action, and for all fair steps together. `hasHeight` says
+   * that rule 1 holds, so that the number itself is not what runs out.
+   */
+  *requireCounts(
+    log: RiseLog,
+    field: NumberField,
+    hasHeight: boolean,
+  ): Generator<void, NumberLimit | undefined> {
+    const { seen, cycling } = this.#walks;
+    const demands = log
       .listRetries(field)
-      .flatMap((retry) => [
-        retry,
-        log.getRaiser({ ...retry, process: undefined }),
-        log.getRaiser({ field, action: undefined, process: undefined }),
-      ]);
-    for (const raiser of raisers.filter(({ times }) => Number.isFinite(times))) {
-      const seen = this.#walks.seen.getRaiser(raiser);
+      .flatMap((retry) =>
+        [
+          retry,
+          { ...retry, process: undefined },
+          { field, action: undefined, process: undefined },
+        ].map((owner) => ({ retry, raiser: log.getRaiser(owner) })),
+      );
+    for (const { retry, raiser } of demands.filter(({ raiser }) => Number.isFinite(raiser.times))) {
+      const isSeen = () =>
+        (hasHeight && cycling.has(seen.getRaiser(retry))) ||
+        seen.getRaiser(raiser).times > raiser.times;
       const key = `${raiser.key} ${raiser.times} times`;
-      if (yield* this.#walkUntil(() => seen.times > raiser.times, { field, raiser }, key)) continue;
-      const [retry] =
-        raiser.process === undefined ? log.listRetries(field, raiser.action) : [raiser];
+      if (yield* this.#walkUntil(isSeen, { field, raiser }, key)) continue;
       return { ...this.#describeStop(retry, Math.max(...retry.to), raiser), times: raiser.times };
     }
     return undefined;

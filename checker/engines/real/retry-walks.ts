@@ -3,11 +3,16 @@
 //
 // A plain random run soon elects a leader, and then nothing rises. So the walks remember where a term has just
 // risen, and most of them start from the best of those places.
+
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
+import type { Model } from "../../model/definition/model.ts";
 import { runWithoutLimits } from "../../model/schema/bounds.ts";
+import { extendsType, type Schema } from "../../model/schema/schema.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
-import type { NumberField } from "../../model/state/numbers.ts";
+import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
+import { listOwnNumbers, type NumberField } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
@@ -21,8 +26,8 @@ const MAX_STARTS_OF_LEVEL = 16;
 /** The end of a real run. */
 export interface WalkEnd {
   readonly state: number;
-  /** How often each raiser has raised its term in that run. */
-  readonly times: ReadonlyMap<Raiser, number>;
+  /** For each raiser, the states to which its steps have led in that run. */
+  readonly rises: ReadonlyMap<Raiser, readonly number[]>;
 }
 
 /** What a walk tries to do. */
@@ -34,12 +39,31 @@ export interface WalkAim {
   readonly height?: number;
 }
 
+/** Lists the parts of the state that could count attempts: all but the terms, the networks, and plain flags and names. */
+const listCounters = ({ variables }: Model, terms: readonly NumberField[]): StateLeaf[] => {
+  const isTermType = (schema: Schema) => terms.some((term) => term.schema === schema);
+  return listLeaves(variables).filter(({ schema, keys }) => {
+    if (schema.kind === "network") return false;
+    const type = extendsType(schema) ? schema.of : schema;
+    const isFlag =
+      ["boolean", "oneOf", "ids"].includes(type.kind) && listOwnNumbers(type).length === 0;
+    // A flag for each value of a range can count too.
+    return isFlag
+      ? keys.some(([domain]) => domain.kind === "range")
+      : !isTermType(schema) && !isTermType(type);
+  });
+};
+
 export class RetryWalks {
   /** What the walks have seen. A step that does not fit the types counts as a rise from infinity. */
   readonly seen: RiseLog;
   /** For each raiser, its step in the run in which it has risen most often. */
   readonly lastSteps = new Map<Raiser, { readonly end: WalkEnd; readonly step: CalmStep }>();
+  /** The raisers that have taken two steps in one run, and left all counters as they were. */
+  readonly cycling = new Set<Raiser>();
   readonly #graph: CalmGraph;
+  readonly #counters: readonly StateLeaf[];
+  readonly #counterKeys: string[] = [];
   readonly #random = createRandom(1, 0);
   readonly #values: (readonly number[])[] = [];
   readonly #processes = new WeakMap<CalmStep, string>();
@@ -49,6 +73,7 @@ export class RetryWalks {
   constructor(graph: CalmGraph, fields: readonly NumberField[]) {
     this.seen = new RiseLog(fields);
     this.#graph = graph;
+    this.#counters = listCounters(graph.model, fields);
   }
 
   /** Takes one walk, and returns its states. */
@@ -56,7 +81,7 @@ export class RetryWalks {
     const states: number[] = [];
     const odds = 1 << this.#random.below(4);
     // An action that each process takes only once must be saved until the term is high.
-    const savesAction = aim.height !== undefined && start.times.size === 0 && this.#isOneIn(2);
+    const savesAction = aim.height !== undefined && start.rises.size === 0 && this.#isOneIn(2);
     let [at, lastRise] = [start, 0];
     while (states.length < Math.min(MAX_STEPS, lastRise + MAX_STEPS_WITHOUT_RISE)) {
       states.push(at.state);
@@ -134,7 +159,7 @@ export class RetryWalks {
     while (this.#isOneIn(2)) at++;
     if (at < levels.length && !this.#isOneIn(8)) return this.#pick(starts.get(levels[at])!);
     const initial = this.#graph.start([this.#pick(this.#graph.real.initials)]);
-    return { state: initial.state, times: new Map() };
+    return { state: initial.state, rises: new Map() };
   }
 
   /** Records the rises of a step, whether the walk then takes it or not. Returns the end of the longer run. */
@@ -143,16 +168,20 @@ export class RetryWalks {
     const before = this.#readAll(at.state);
     const after = isCut ? this.#readAfterCut(at, step) : this.#readAll(step.target);
     if (after.every((value, i) => value <= before[i]))
-      return { state: step.target, times: at.times };
-    const times = new Map(at.times);
-    const end = { state: step.target, times };
+      return { state: step.target, rises: at.rises };
+    const rises = new Map(at.rises);
+    const end = { state: step.target, rises };
     for (const [i, field] of this.seen.fields.entries()) {
       if (after[i] <= before[i]) continue;
       if (!isCut) this.#addStart(field, after[i], end, field);
       if (step.type === "fault") continue;
       for (const raiser of this.#addRise(this.seen, step, field, before[i], after[i])) {
-        const count = (times.get(raiser) ?? 0) + 1;
-        times.set(raiser, count);
+        const earlier = rises.get(raiser) ?? [];
+        const count = earlier.length + 1;
+        rises.set(raiser, [...earlier, step.target]);
+        const isAlike = (state: number) =>
+          this.#getCounters(state) === this.#getCounters(step.target);
+        if (!isCut && earlier.some(isAlike)) this.cycling.add(raiser);
         if (isCut) raiser.from.add(Number.POSITIVE_INFINITY);
         else this.#addStart(raiser, count, end, field);
         if (count <= raiser.times) continue;
@@ -200,6 +229,15 @@ export class RetryWalks {
   #readAll(state: number): readonly number[] {
     const graph = this.#graph;
     return (this.#values[state] ??= this.#measure(graph.real.decode(graph.pack({ state }))));
+  }
+
+  #getCounters(state: number): string {
+    if (this.#counterKeys[state] === undefined) {
+      const decoded = this.#graph.decode({ state });
+      const keys = this.#counters.map(({ schema, read }) => getValueKey(schema, read(decoded)));
+      this.#counterKeys[state] = keys.join("|");
+    }
+    return this.#counterKeys[state];
   }
 
   #measure(state: PlainState): number[] {

@@ -1,6 +1,8 @@
 // Runs the proof of liveness by itself. In a whole search, a real loop could hide a false proof.
+
 import { Guides } from "../../../../checker/engines/merged/guided-search.ts";
 import { MergedLiveness } from "../../../../checker/engines/merged/merged-liveness.ts";
+import { DEFAULT_TUNING } from "../../../../checker/engines/merged/tuning.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { buildGraphs } from "./graphs.ts";
 
@@ -24,7 +26,7 @@ export const proveLiveness = (original: Model) => {
       liveness.decide({
         steps,
         guides,
-        maxStates: 5_000,
+        tuning: { ...DEFAULT_TUNING, maxEarlyGuideStates: 5_000 },
         isLast: false,
         seeksViolations: false,
         isOpen,
