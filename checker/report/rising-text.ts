@@ -1,11 +1,5 @@
 // What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
-import type {
-  PropertyResult,
-  Result,
-  RisingNumber,
-  Trace,
-  ViolationExplanation,
-} from "../result.ts";
+import type { Result, RisingNumber, Trace, ViolationExplanation } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { formatFailedGuard, formatReads } from "./read-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
@@ -15,16 +9,8 @@ const MAX_REFUSED_MESSAGES = 4;
 const MIN_FOLDED_STEPS = 2;
 
 /** Qualifies a property in the `holds` row. */
-export const describeRecoveryScope = ({ recovery, boundedRunsOnly }: PropertyResult): string =>
-  escapeControlCharacters(
-    [
-      "if faults end within the bound",
-      ...(recovery?.stoppedClocks ?? []).map(
-        ({ action, number, value }) => `and if ${action} really stops at ${number} = ${value}`,
-      ),
-      ...(boundedRunsOnly ? ["in runs that stay within the other bounds"] : []),
-    ].join(", "),
-  );
+export const describeRecoveryScope = (hasOtherBounds = false): string =>
+  `if faults end within the bound${hasOtherBounds ? ", in runs that stay within the other bounds" : ""}`;
 
 /** Says how high the terms may rise, and what is not checked there. */
 export const buildRecoveryRow = ({ properties }: Result): Row => {
@@ -111,3 +97,9 @@ export const formatRounds = (
     `to tell, ${change}. A design that only needs more rounds is then verified. If the run only gets longer, it is a livelock, unless each round uses up something that must run out, such as old copies of a message`,
   ].map(escapeControlCharacters);
 };
+
+/** A refusal quotes the running code of a guard, which a compiler has changed. This puts its source back. */
+export const restoreGuards = (message: string, { findOriginal }: ReportContext): string =>
+  message.replace(/(?<=its guard is false \((?:\w+: )?`).*?(?=`\))/g, (code) =>
+    escapeControlCharacters(findOriginal?.(code) ?? code),
+  );

@@ -1,13 +1,14 @@
 // Decides whether a limit in the spec, and not the design, may be what has ended a recovery (recovery.ts).
-import type { StoppedClock } from "../../result.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
 import type { RiseLog } from "../real/terms.ts";
+import type { Budget } from "./budget-counter.ts";
 import type { StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
 import type { StepGraph } from "./step-graph.ts";
-import { findStoppedClocks } from "./stopped-clocks.ts";
+import { findStoppedClock } from "./stopped-clocks.ts";
 
 export class RecoveryLimits {
   readonly evidence: RetryEvidence;
@@ -15,7 +16,6 @@ export class RecoveryLimits {
   readonly #inner: StepGraph;
   readonly #numbers: InnerNumbers;
   readonly #calm: CalmGraph;
-  #clocks: StoppedClock[] | undefined;
 
   /** `inner` is the graph within the bound. */
   constructor(context: StageContext, inner: StepGraph, numbers: InnerNumbers, calm: CalmGraph) {
@@ -26,17 +26,23 @@ export class RecoveryLimits {
     this.#calm = calm;
   }
 
-  /** Returns why the runs of this log give no pass, or undefined if there is evidence that their retries can go on. */
-  *findObstacle(log: RiseLog): Generator<void, string | undefined> {
+  /** Returns why the runs of a proof give no pass, or undefined if there is evidence that their retries can go on. */
+  *findObstacle(log: RiseLog, budgets: readonly Budget[]): Generator<void, string | undefined> {
+    const clock = yield* findStoppedClock(this.#context, this.#inner, this.#numbers);
+    if (clock !== undefined) return text.describeStoppedClock(clock);
     const limit = yield* this.evidence.findLimit(log);
-    if (limit !== undefined) return text.describeLimit(limit, yield* this.listStoppedClocks());
+    if (limit !== undefined) return text.describeLimit(limit);
+    for (const { field, direction, furthest } of budgets) {
+      const rising = {
+        ...field,
+        readHighest: (state: PlainState) => direction * field.readHighest(state),
+      };
+      const end = yield* new RetryEvidence(this.#calm, [rising]).requireValue(rising, furthest);
+      if (end !== undefined) return text.describeBudget({ ...end, end: direction * end.end });
+    }
     const hasRetries = log.fields.some((field) => log.listRetries(field).length > 0);
     const other = hasRetries ? undefined : yield* this.#findOtherLimit();
     return other && text.describeOtherLimit(other);
-  }
-
-  *listStoppedClocks(): Generator<void, StoppedClock[]> {
-    return (this.#clocks ??= yield* findStoppedClocks(this.#context, this.#inner, this.#numbers));
   }
 
   /**

@@ -1,5 +1,4 @@
 // What a proof of recovery (recovery.ts) has found, for the result to state.
-import type { StoppedClock } from "../../result.ts";
 
 export interface RecoveryProof {
   /** The highest value of each number that crosses the bound. */
@@ -8,7 +7,6 @@ export interface RecoveryProof {
   readonly outOfTurn: readonly number[];
   /** The requests and timeouts that were not followed after the recovery, by their actions. */
   readonly leftOut: readonly number[];
-  readonly stoppedClocks: readonly StoppedClock[];
   /** Whether another bound has left out runs. */
   readonly isBounded: boolean;
   readonly idleActions: readonly string[];
@@ -21,8 +19,6 @@ export const joinProofs = (proofs: readonly RecoveryProof[]): RecoveryProof => (
   ),
   outOfTurn: proofs.flatMap((proof) => proof.outOfTurn),
   leftOut: proofs.flatMap((proof) => proof.leftOut),
-  // The clocks are those of the graph within the bound, which all cases share.
-  stoppedClocks: proofs[0]?.stoppedClocks ?? [],
   isBounded: proofs.some((proof) => proof.isBounded),
   idleActions: proofs.flatMap((proof) => proof.idleActions),
 });

@@ -55,6 +55,8 @@ export interface Entry {
   readonly round: Round;
   /** An entry of the stage before, from which the merged graph leads here. It only serves the report. */
   readonly previous: Entry | undefined;
+  /** Set for a later step. */
+  readonly isLater?: true;
 }
 
 /** A step that leaves the types, or one that must happen but that another bound cuts off. */
@@ -123,7 +125,7 @@ export class Stage implements CalmRules {
     this.prover = twin?.prover;
     this.entered = twin?.entered ?? [];
     this.#origins = twin === undefined ? [] : twin.#origins;
-    this.#isBounded = twin !== undefined && twin.#isBounded;
+    this.#isBounded = twin === undefined ? false : twin.#isBounded;
     this.#context = context;
     this.#goal = goal;
     this.entries = entries;
@@ -237,7 +239,7 @@ export class Stage implements CalmRules {
       this.#goal,
       this.prover!,
       this.table,
-      this.#findOwing(),
+      this.findOwing(),
       round,
       createEntry,
     );
@@ -246,7 +248,7 @@ export class Stage implements CalmRules {
   /** Lists the entries after which a timeout may end this stage, in any round. Call `prove` first. */
   *listUnfinishedEntries(): Generator<void, Entry[]> {
     const last: number[] = [];
-    yield* this.prover!.visitLastWaits(this.#goal.index, this.table, this.#findOwing(), (wait) => {
+    yield* this.prover!.visitLastWaits(this.#goal.index, this.table, this.findOwing(), (wait) => {
       for (const state of wait.states) last.push(state);
     });
     const reversed = new ReversedGraph(this.graph);
@@ -261,7 +263,7 @@ export class Stage implements CalmRules {
   *listLaterSteps(): Generator<void, Entry[]> {
     const { graph, predicates } = this.prover!;
     const { index, kind, scope, laterActions } = this.#goal;
-    const owing = new Set(this.#findOwing());
+    const owing = new Set(this.findOwing());
     const entries: Entry[] = [];
     const isWanted = (edge: number) =>
       scope.followsAll || !laterActions.has(graph.getMove(edge).instance.action);
@@ -276,6 +278,7 @@ export class Stage implements CalmRules {
         possible,
         instance,
         round: NEW_ROUND,
+        isLater: true,
       });
     };
     for (const state of scope.postponed.size > 0 ? listStates(graph) : []) {
@@ -294,7 +297,8 @@ export class Stage implements CalmRules {
       (possible === undefined ? readsNetwork : predicates.isSurelyMet(index, state, possible));
     yield* this.prover!.visitLastWaits(
       index,
-      { ...this.table, kind: "eventuallyAlways" },
+      // With a goal that always holds, a timeout fires only if it stays enabled. Any other would be an early one.
+      { ...this.table, kind: "eventuallyAlways", met: new Uint8Array(graph.states).fill(1) },
       listStates(graph),
       ({ timeouts, possible }) => {
         for (const edge of timeouts) addEntry(edge, possible);
@@ -310,7 +314,7 @@ export class Stage implements CalmRules {
   }
 
   /** Returns the states in which a run may owe the goal. */
-  #findOwing(): Int32Array {
+  findOwing(): Int32Array {
     return (this.#owing ??= new StemSearch(this.prover!.graph, negateProperty(this.table)).reached);
   }
 

@@ -2,10 +2,10 @@
 import { isAwaitable } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
-import type { StoppedClock } from "../../result.ts";
 import type { Finding } from "../../search/search.ts";
 import type { NumberLimit } from "../real/retry-evidence.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
+import type { StoppedClock } from "./stopped-clocks.ts";
 
 const NO_REAL_RUN = "no real run was found to do so";
 
@@ -83,24 +83,29 @@ export const describeOverflow = (
 const IF_IT_GIVES_UP =
   "If the real system gives up there too, say so: keep the limit, remove faultsWithin, and let the goal also hold once it has given up";
 
-const describeStop = ({ field, action, end, times, guard }: NumberLimit): string => {
-  const stop =
-    times === undefined
-      ? `${action} stops raising ${field.name} at ${end}`
-      : `${action} stops raising ${field.name} after ${times} ${times === 1 ? "time" : "times"}`;
-  return guard === undefined ? stop : `${stop}, where its guard is false (${guard})`;
+const describeGuard = ({ guard }: NumberLimit): string =>
+  guard === undefined ? "" : `, where its guard is false (${guard})`;
+
+const describeStop = (limit: NumberLimit): string => {
+  const { field, action, end, times } = limit;
+  const when =
+    times === undefined ? `at ${end}` : `after ${times} ${times === 1 ? "time" : "times"}`;
+  return `${action} stops raising ${field.name} ${when}${describeGuard(limit)}`;
 };
 
-export const describeLimit = (limit: NumberLimit, clocks: readonly StoppedClock[] = []): string => {
-  const { field, action, end } = limit;
-  if (action === undefined)
-    return `the recovery may raise ${field.name} to the end of its type, where a limit could have stopped a livelock. Widen the type beyond ${end}`;
-  const [clock] = clocks;
-  const remedy = clock
-    ? `Remove it. It may be that ${clock.action} stops at ${clock.number} = ${clock.value}: then replace that clock by actions with role: "timeout"`
-    : "Remove it, whichever number or list it is on, and leave room in the types";
-  return `${describeStop(limit)}, and the recovery may get there. A limit in ${action} would also end a livelock. ${remedy}. ${IF_IT_GIVES_UP}`;
-};
+export const describeLimit = (limit: NumberLimit): string =>
+  limit.action === undefined
+    ? `the recovery may raise ${limit.field.name} to the end of its type, where a limit could have stopped a livelock. Widen the type beyond ${limit.end}`
+    : `${describeStop(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, whichever number or list it is on, and leave room in the types. ${IF_IT_GIVES_UP}`;
+
+export const describeBudget = (limit: NumberLimit): string =>
+  `the rounds that fail may use up ${limit.field.name}: ${limit.action ?? "a step"} stops changing it at ${limit.end}${describeGuard(limit)}. Such a limit would also end a livelock. Remove it, and leave room in the type. ${IF_IT_GIVES_UP}`;
+
+export const describeStoppedClock = ({ action, number, value }: StoppedClock): string =>
+  `${action} stops for good at ${number} = ${value}. No deadline passes after that, which would also end a livelock. To check liveness, replace that clock by actions with role: "timeout", or by timers`;
+
+export const describeLateRise = (rise: number): string =>
+  `after the recovery, one request or timeout may make the term rise by ${rise} without reaching the goal, until its type ends, and ${NO_REAL_RUN}. Widen that type. If no width is enough, this may be a livelock`;
 
 export const describeOtherLimit = (limit: NumberLimit): string =>
   `${describeStop(limit)}, and no retry raises a number that faultsWithin reads. That limit would also end a livelock. Remove it, and bound ${limit.field.name} in faultsWithin. ${IF_IT_GIVES_UP}`;

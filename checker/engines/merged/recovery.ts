@@ -13,7 +13,7 @@
 // timeout sends. Any other step that crosses the bound is an entry of stage 1, with all its state's messages.
 //
 // The goal is proved if some stage has no exit, no stage has a loop that a timeout need not end, and no step leaves
-// the types (stage-walk.ts). Real runs must then show that no limit has ended the recovery (retry-evidence.ts), and
+// the types (stage-walk.ts). Real runs must then show that no limit has ended the recovery (recovery-limits.ts), and
 // they test the graphs (recovery-audit.ts). Without a proof, rising-runs.ts looks for a real run that shows why.
 //
 // Weak fairness would let a node that cannot win use up any number of terms before another one tries. So the
@@ -29,6 +29,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
 import { readHighest } from "../../model/state/numbers.ts";
+import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import type { Finding } from "../../search/search.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
@@ -44,6 +45,7 @@ import { RandomCalmRuns } from "../real/random-calm-runs.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { RisingRuns } from "../real/rising-runs.ts";
 import { findStrongTimeout, StepKinds } from "../real/step-kinds.ts";
+import { type BudgetCounter, createBudgetCounters } from "./budget-counter.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
 import type { LivenessProver } from "./liveness-prover.ts";
 import type { MergedSteps } from "./merged-steps.ts";
@@ -52,7 +54,7 @@ import { RecoveryLimits } from "./recovery-limits.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
 import { type Entry, type Goal, listCrossings, type StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
-import { findTerms, type InnerNumbers, RiseCounter } from "./rise-counter.ts";
+import { findTerms, type InnerNumbers, measureNumbers, RiseCounter } from "./rise-counter.ts";
 import { listEntries, Obstacle, StageWalk } from "./stage-walk.ts";
 import type { MergedTuning } from "./tuning.ts";
 
@@ -93,12 +95,34 @@ interface Case {
   readonly limits: RecoveryLimits;
 }
 
-/** A walk through the stages that has come to its end. */
+/** A walk through the stages. */
 interface Attempt {
+  /** Set if it has failed. */
+  readonly obstacle?: Obstacle;
+  /** The highest term within the bound. */
+  readonly highestWithin: number;
+  readonly budgets: readonly BudgetCounter[];
   readonly goal: Goal;
   readonly counter: RiseCounter;
   readonly walk: StageWalk;
 }
+
+const findLimit = (
+  { limits }: Case,
+  { counter, budgets }: Attempt,
+): Generator<void, string | undefined> =>
+  limits.findObstacle(
+    counter.log,
+    budgets.flatMap((one) => one.listBudgets()),
+  );
+
+const buildProof = ({ goal, counter: { log }, walk }: Attempt): RecoveryProof => ({
+  highest: Object.fromEntries(log.fields.map(({ name }, i) => [name, log.highest[i]])),
+  outOfTurn: [...goal.outOfTurn],
+  leftOut: goal.scope.followsAll ? [] : [...goal.laterActions],
+  isBounded: goal.isBounded,
+  idleActions: [...walk.idleActions],
+});
 
 export class Recovery {
   /** Why the steps beyond the bound cannot be merged. The merged steps are then of no further use. */
@@ -192,49 +216,71 @@ export class Recovery {
 
   *#proveCase(one: Case): Generator<void, Outcome> {
     const first = yield* this.#postponeRequests(one);
-    if (first instanceof Obstacle) return yield* this.#explain(one, first);
-    const { log } = first.counter;
-    if (log.raisers.size === 0 && first.goal.laterActions.size === 0)
+    if (first.obstacle !== undefined) return yield* this.#explain(one, first.obstacle);
+    const hasLaterSteps = first.goal.laterActions.size > 0;
+    if (first.counter.log.raisers.size === 0 && !hasLaterSteps)
       return { obstacle: text.NOTHING_RISES, isFinal: true };
-    const obstacle = yield* one.limits.findObstacle(log);
+    const obstacle = yield* findLimit(one, first);
     if (obstacle !== undefined)
       return { ...(yield* this.#explain(one, new Obstacle(obstacle))), obstacle, isFinal: true };
-    if (first.goal.laterActions.size === 0) return yield* this.#buildProof(one, first);
+    return hasLaterSteps ? yield* this.#followLaterSteps(one, first) : buildProof(first);
+  }
 
-    const recoveryTop = Math.max(...log.highest);
+  /** Returns a proof with the later steps, or a sign that they do harm, or else the `first` proof without them. */
+  *#followLaterSteps(one: Case, first: Attempt): Generator<void, Outcome> {
+    const top = Math.max(...first.counter.log.highest);
     const { starts, isEndless } = yield* this.#takeLaterRuns(one);
     const maxStates = isEndless ? MAX_STATES_IF_ENDLESS : MAX_STATES_ABOVE_RECOVERY;
-    const isHopeless = isEndless && first.walk.states > maxStates;
-    const scope = { ...first.goal.scope, followsAll: true };
+    const { postponed } = first.goal.scope;
+    // Only the recovery after one request shows that it is the requests that take the terms, and not a livelock.
+    const minSteps = postponed.size > 0 ? 1 : 0;
+    const isTooLong = ({ counter, walk }: Attempt) =>
+      walk.laterStepCount > minSteps &&
+      walk.states > first.walk.states + maxStates &&
+      Math.max(...counter.log.highest) > top;
+    const isHopeless = isEndless && minSteps === 0 && first.walk.states > maxStates;
     const second = isHopeless
       ? undefined
-      : yield* this.#attempt(
-          one,
-          scope,
-          ({ counter, walk }) =>
-            walk.states > first.walk.states + maxStates &&
-            Math.max(...counter.log.highest) > recoveryTop,
-        );
-    if (second !== undefined && !(second instanceof Obstacle))
-      if ((yield* one.limits.findObstacle(second.counter.log)) === undefined)
-        return yield* this.#buildProof(one, second);
+      : yield* this.#attempt(one, { postponed, followsAll: true }, isTooLong);
+    if (second && !second.obstacle && (yield* findLimit(one, second)) === undefined)
+      return buildProof(second);
 
+    const rise = second ? this.#measureLateRise(one, second) : 0;
+    const maxRise = top - first.highestWithin + 1;
+    if (rise > maxRise) {
+      const obstacle = new Obstacle(text.describeLateRise(rise), second!.obstacle!.origin);
+      return yield* this.#explain(one, obstacle, maxRise);
+    }
     // The later steps are left out of the proof, but a real run in which they do harm still counts.
-    if (second instanceof Obstacle && second.origin !== undefined)
-      starts.push(...(yield* this.#findStems(one, second.origin)));
-    const finding = yield* this.#createRisingRuns(one, recoveryTop).search(starts, false);
-    if (finding === undefined) return yield* this.#buildProof(one, first);
+    const origin = second?.obstacle?.origin;
+    if (origin !== undefined) starts.push(...(yield* this.#findStems(one, origin)));
+    const finding = yield* this.#createRisingRuns(one, Math.max(top, maxRise)).search(
+      starts,
+      false,
+    );
+    if (finding === undefined) return buildProof(first);
     const reason = finding.rising ? text.describeRisingRun(finding.rising) : text.STUCK_LATER;
     return { obstacle: reason, isFinal: true, finding };
   }
 
+  /** Says how far the term has risen after a single later step, if that has exhausted it. Otherwise it returns 0. */
+  #measureLateRise({ numbers: { terms } }: Case, { obstacle, walk }: Attempt): number {
+    const term = terms.find(
+      ({ end }) => typeof obstacle?.endless === "object" && end === obstacle.endless.end,
+    );
+    if (term === undefined || obstacle?.origin === undefined || walk.laterStepCount > 1) return 0;
+    const entries = listEntries(obstacle.origin);
+    const { source } = entries.findLast(({ isLater }) => isLater) ?? entries[0];
+    return term.end + 1 - term.readHighest(this.#context.steps.decode(source));
+  }
+
   /** Follows the stages with all requests. If that never ends, it postpones those that are the cause. */
-  *#postponeRequests(one: Case): Generator<void, Attempt | Obstacle> {
+  *#postponeRequests(one: Case): Generator<void, Attempt> {
     const attempt = (postponed: readonly number[]) =>
       this.#attempt(one, { postponed: new Set(postponed), followsAll: false });
     // A term may first overflow in a message, whose field has another name.
-    const needsEndlessTerms = (outcome: Attempt | Obstacle): boolean => {
-      const endless = outcome instanceof Obstacle ? outcome.endless : undefined;
+    const needsEndlessTerms = ({ obstacle }: Attempt): boolean => {
+      const endless = obstacle?.endless;
       return endless === "timeouts" || one.numbers.terms.some(({ end }) => end === endless?.end);
     };
     const withAll = yield* attempt([]);
@@ -242,7 +288,7 @@ export class Recovery {
     if (requests.length === 0 || !needsEndlessTerms(withAll)) return withAll;
     let [best, postponed] = [yield* attempt(requests), requests];
     for (const request of requests) {
-      if (best instanceof Obstacle || postponed.length === 1) break;
+      if (best.obstacle !== undefined || postponed.length === 1) break;
       const fewer = postponed.filter((other) => other !== request);
       const outcome = yield* attempt(fewer);
       if (!needsEndlessTerms(outcome)) [best, postponed] = [outcome, fewer];
@@ -264,7 +310,7 @@ export class Recovery {
     { index, table, calm, numbers }: Case,
     scope: CalmScope,
     isTooLong: (attempt: Attempt) => boolean = () => false,
-  ): Generator<void, Attempt | Obstacle> {
+  ): Generator<void, Attempt> {
     const { model, real } = this.#context;
     calm.scope = scope;
     const audit = new RecoveryAudit(calm);
@@ -272,23 +318,35 @@ export class Recovery {
     yield* audit.takeRuns(real.initials, Math.ceil(AUDIT_RUNS / cases.length));
     audit.addGraph(this.#guides.graph);
     const goal = this.#createGoal(index, table.kind, scope);
-    const counter = new RiseCounter(this.#context, numbers.terms);
-    const walk: StageWalk = new StageWalk(this.#context, goal, function* (stage) {
-      yield* counter.addStage(stage);
+    const [context, inner] = [this.#context, this.#inner.graph];
+    const counter = new RiseCounter(context, numbers.terms);
+    const budgets = yield* createBudgetCounters(context, inner, numbers);
+    const walk: StageWalk = new StageWalk(context, goal, function* (stage) {
+      const columns = yield* measureNumbers(context, stage.graph);
+      for (const one of [counter, ...budgets]) yield* one.addStage(stage, columns);
       audit.addGraph(stage.graph);
-      if (isTooLong({ goal, counter, walk })) throw new Obstacle(text.TOO_MANY_STAGES);
+      if (isTooLong(attempt)) throw new Obstacle(text.TOO_MANY_STAGES);
     });
     this.#walk = walk;
-    this.#tasks = [counter, walk];
+    this.#tasks = [counter, walk, ...budgets];
+    yield* counter.addInnerGraph(inner, numbers);
+    const { reached } = new StemSearch(inner, negateProperty(table));
+    for (const one of budgets) yield* one.addInnerGraph(inner, numbers.columns, reached);
+    const attempt: Attempt = {
+      goal,
+      counter,
+      budgets,
+      walk,
+      highestWithin: Math.max(...counter.log.highest),
+    };
     try {
-      yield* counter.addInnerGraph(this.#inner.graph, numbers);
-      yield* walk.follow(yield* listCrossings(this.#context, goal, this.#inner, table));
+      yield* walk.follow(yield* listCrossings(context, goal, this.#inner, table));
     } catch (error) {
-      if (error instanceof Obstacle) return error;
+      if (error instanceof Obstacle) return { ...attempt, obstacle: error };
       throw error;
     }
     audit.rejectUncovered();
-    return { goal, counter, walk };
+    return attempt;
   }
 
   #createGoal(index: number, kind: Goal["kind"], scope: CalmScope): Goal {
@@ -303,18 +361,6 @@ export class Recovery {
       laterActions: new Set<number>(),
     };
     return { index, kind, isRaised, isMet, scope, ...notes };
-  }
-
-  *#buildProof({ limits }: Case, { goal, counter, walk }: Attempt): Generator<void, RecoveryProof> {
-    const { fields, highest } = counter.log;
-    return {
-      highest: Object.fromEntries(fields.map(({ name }, i) => [name, highest[i]])),
-      outOfTurn: [...goal.outOfTurn],
-      leftOut: goal.scope.followsAll ? [] : [...goal.laterActions],
-      stoppedClocks: yield* limits.listStoppedClocks(),
-      isBounded: goal.isBounded,
-      idleActions: [...walk.idleActions],
-    };
   }
 
   /** Takes random runs with later steps. Returns the ends of those that recover worst. */
@@ -344,10 +390,14 @@ export class Recovery {
   }
 
   /** A real run says more than the merged one, and it may be a violation. */
-  *#explain(one: Case, { message, origin }: Obstacle): Generator<void, RecoveryFailure> {
+  *#explain(
+    one: Case,
+    { message, origin }: Obstacle,
+    maxLateRise?: number,
+  ): Generator<void, RecoveryFailure> {
     const { calm } = one;
     const { initials } = this.#context.real;
-    const rising = this.#createRisingRuns(one);
+    const rising = this.#createRisingRuns(one, maxLateRise);
     const stems = origin === undefined ? [] : yield* this.#findStems(one, origin);
     const starts = [calm.start([initials[0]]), ...stems];
     // No real run may follow the merged one, although other faults do lead to a livelock.

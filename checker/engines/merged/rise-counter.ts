@@ -25,15 +25,15 @@ const joinTallies = (a: number, b: number): number => Math.max(a, b) | ((a | b) 
 export function* measureNumbers(
   { steps }: StageContext,
   { table }: MergedGraph,
-  fields: readonly NumberField[],
-): Generator<void, Float64Array[]> {
+): Generator<void, InnerNumbers["columns"]> {
+  const fields = listNumberFields(steps.variables);
   const columns = fields.map(() => new Float64Array(table.count));
   for (let state = 0; fields.length > 0 && state < table.count; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0) yield;
     const decoded = steps.decode(table.copy(state));
     for (let i = 0; i < fields.length; i++) columns[i][state] = fields[i].readHighest(decoded);
   }
-  return columns;
+  return new Map(fields.map((field, i) => [field, columns[i]]));
 }
 
 const findHighest = (column: Float64Array, isCounted: (state: number) => boolean): number =>
@@ -53,18 +53,17 @@ export function* findTerms(
 ): Generator<void, InnerNumbers> {
   const { model, steps } = context;
   const { table } = graph;
-  const fields = listNumberFields(steps.variables);
-  const columns = yield* measureNumbers(context, graph, fields);
-  const rising = fields.filter(
-    (_, i) =>
-      findHighest(columns[i], (state) => !graph.isWithinBounds(state)) >
-      findHighest(columns[i], (state) => graph.isWithinBounds(state)),
+  const columns = yield* measureNumbers(context, graph);
+  const rising = [...columns.keys()].filter(
+    (field) =>
+      findHighest(columns.get(field)!, (state) => !graph.isWithinBounds(state)) >
+      findHighest(columns.get(field)!, (state) => graph.isWithinBounds(state)),
   );
   const states = Array.from({ length: STATES_FOR_READS }, (_, i) =>
     steps.toRealState(table.copy(Math.floor((i * table.count) / STATES_FOR_READS))),
   );
   return {
-    columns: new Map(fields.map((field, i) => [field, columns[i]])),
+    columns,
     terms: selectBounded(model, rising, states),
   };
 }
@@ -106,9 +105,12 @@ export class RiseCounter {
     yield* this.#count(yield* this.#findRises(graph, own));
   }
 
-  *addStage({ prover, entries, entered }: Stage): Generator<void, void> {
+  *addStage(
+    { prover, entries, entered }: Stage,
+    all: InnerNumbers["columns"],
+  ): Generator<void, void> {
     const { fields } = this.log;
-    const columns = yield* measureNumbers(this.#context, prover!.graph.merged, fields);
+    const columns = fields.map((field) => all.get(field)!);
     const counted = yield* this.#findRises(prover!.graph, columns);
     for (const [i, { source, instance }] of entries.entries()) {
       const state = entered[i];

@@ -46,6 +46,8 @@ export type StageVisitor = (stage: Stage) => Generator<void, void>;
 export class StageWalk {
   /** The states of all stages so far. */
   states = 0;
+  /** How many later steps the runs that are being followed have taken, at least. */
+  laterStepCount = 0;
   /** The actions whose fairness a stage needs although they can also change nothing. */
   readonly idleActions = new Set<string>();
   readonly #context: StageContext;
@@ -79,8 +81,8 @@ export class StageWalk {
    * last later step, if any. So it is enough to prove a recovery after each of those too, in any order.
    */
   *follow(crossings: Entry[]): Generator<void, void> {
-    for (let [entries, count] = [crossings, 0]; entries.length > 0; count++) {
-      if (count >= MAX_STAGES) throw createEndlessObstacle(entries[0]);
+    for (let entries = crossings; entries.length > 0; this.laterStepCount++) {
+      if (this.laterStepCount >= MAX_STAGES) throw createEndlessObstacle(entries[0]);
       yield* this.#followExits(entries);
       entries = this.#laterSteps.filter((entry) => !this.#followed.has(getKey(entry)));
       this.#laterSteps = [];

@@ -1,11 +1,10 @@
 // Finds a clock that a guard stops, such as `tick` with the guard `now < 6` and the effect `now++`.
 //
-// From then on no deadline passes, which could be what ends a duel. A spec has no other way to keep such a clock
-// finite, so this alone costs no proof. But the result must say that the proof rests on it.
+// From then on no deadline passes. That could be what ends a duel, or keeps a lease that is never renewed, so it
+// gives no pass.
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
-import type { StoppedClock } from "../../result.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { listGuardReads } from "../../trace/explain/failed-guard.ts";
 import type { StageContext } from "./recovery-stage.ts";
@@ -16,27 +15,34 @@ const STATES_BETWEEN_PAUSES = 64;
 /** A step that happens once is no clock. */
 const MIN_TICKS = 2;
 
+/** An action that only counts a number up or down, and the value at which it stops for good. */
+export interface StoppedClock {
+  readonly action: string;
+  readonly number: string;
+  readonly value: number;
+}
+
 /** `graph` is the one within the bound. */
-export function* findStoppedClocks(
+export function* findStoppedClock(
   context: StageContext,
   graph: StepGraph,
   { terms }: InnerNumbers,
-): Generator<void, StoppedClock[]> {
+): Generator<void, StoppedClock | undefined> {
   const { model, steps } = context;
   const decode = (state: number) => steps.toRealState(graph.merged.table.copy(state));
   const leaves = listLeaves(steps.variables);
-  const clocks = new Map<string, StoppedClock>();
   for (const [move, edge] of findSilentSteps(graph)) {
     const [before, after] = [decode(graph.findSource(edge)), decode(graph.targets[edge])];
     const changed = leaves.filter((leaf) => getKey(leaf, before) !== getKey(leaf, after));
     const action = model.actions[move.instance.action];
     const isNumber = ({ schema }: StateLeaf) => schema.kind === "range";
-    if (clocks.has(action.name) || !(action.clock || changed.every(isNumber))) continue;
+    if (!(action.clock || changed.every(isNumber))) continue;
     if (changed.some(({ group }) => terms.some(({ name }) => name === group))) continue;
     for (const leaf of changed.filter(isNumber)) {
       const direction = Math.sign(Number(leaf.read(after)) - Number(leaf.read(before)));
       const last = yield* findLastState(
         graph,
+        move,
         (state) => direction * Number(leaf.read(decode(state))),
       );
       if (last === undefined) continue;
@@ -48,14 +54,10 @@ export function* findStoppedClocks(
         ({ value }) => typeof value === "number" || Array.isArray(value),
       );
       if (new Set(counters.map(({ path }) => path.join())).size > 1) continue;
-      clocks.set(action.name, {
-        action: action.name,
-        number: leaf.group,
-        value: Number(leaf.read(decode(last))),
-      });
+      return { action: action.name, number: leaf.group, value: Number(leaf.read(decode(last))) };
     }
   }
-  return [...clocks.values()];
+  return undefined;
 }
 
 const getKey = ({ schema, read }: StateLeaf, state: PlainState): string =>
@@ -78,21 +80,25 @@ const findSilentSteps = (graph: StepGraph): Map<Move, number> => {
   return edges;
 };
 
-/** Returns a state in which the time is latest, unless some step sets it back, as it would a timer. */
+/** Returns a state in which the time is latest. No step may set it back, as one would a timer. */
 function* findLastState(
   graph: StepGraph,
+  tick: Move,
   readTime: (state: number) => number,
 ): Generator<void, number | undefined> {
   const times: number[] = [];
   const getTime = (state: number) => (times[state] ??= readTime(state));
+  const tickedAt = new Set<number>();
   let last = 0;
   for (let state = 0; state < graph.states; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0) yield;
     if (!graph.merged.isWithinBounds(state)) continue;
     if (getTime(state) > getTime(last)) last = state;
-    for (const edge of graph.listEdges(state))
-      if (graph.targets[edge] !== CUT && getTime(graph.targets[edge]) < getTime(state))
-        return undefined;
+    for (const edge of graph.listEdges(state).filter((one) => graph.targets[one] !== CUT)) {
+      const change = getTime(graph.targets[edge]) - getTime(state);
+      if (change < 0) return undefined;
+      if (change > 0 && graph.getMove(edge) === tick) tickedAt.add(getTime(graph.targets[edge]));
+    }
   }
-  return new Set(times.filter(Number.isFinite)).size > MIN_TICKS ? last : undefined;
+  return tickedAt.size >= MIN_TICKS ? last : undefined;
 }

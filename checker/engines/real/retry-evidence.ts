@@ -73,6 +73,11 @@ export class RetryEvidence {
       if (limit !== undefined) return limit;
     }
     for (const field of log.fields) {
+      // A limit for one process would hide behind the others.
+      for (const raiser of log.listRetries(field)) {
+        const end = yield* this.requireValue(field, log.getHighest(field), raiser);
+        if (end !== undefined) return end;
+      }
       const limit = yield* this.requireCounts(log, field, true);
       if (limit !== undefined) return limit;
       for (const raiser of log.select(field).filter(hasSeveralResults)) {
@@ -148,6 +153,26 @@ export class RetryEvidence {
     return undefined;
   }
 
+  /** Returns a limit unless some raiser, or else this one, takes the number above a value. */
+  *requireValue(
+    field: NumberField,
+    value: number,
+    raiser?: Raiser,
+  ): Generator<void, NumberLimit | undefined> {
+    const { seen } = this.#walks;
+    const listSeen = () => (raiser ? [seen.getRaiser(raiser)] : seen.select(field));
+    const isSeen = () =>
+      listSeen().some(
+        ({ from, to }) => from.has(Number.POSITIVE_INFINITY) || Math.max(...to) > value,
+      );
+    const key = `${raiser?.key ?? field.name} to ${value}`;
+    if (yield* this.#walkUntil(isSeen, { field, raiser, height: value }, key)) return undefined;
+    const [best] = listSeen().sort((a, b) => Math.max(...b.to) - Math.max(...a.to));
+    return best
+      ? this.#describeStop(best, best.to.size > 0 ? Math.max(...best.to) : value)
+      : { field, end: value };
+  }
+
   /** Rule 3. A gap that no walk finds to come again is no period. */
   *#rejectGap(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
     const { field, action } = raiser;
@@ -215,7 +240,7 @@ export class RetryEvidence {
     );
     return {
       ...limit,
-      guard: name === undefined ? text : `${name}: ${text}`,
+      guard: `${name === undefined ? "" : `${name}: `}\`${text}\``,
       ...(!readsTerm && { isOnOtherState: true }),
     };
   }

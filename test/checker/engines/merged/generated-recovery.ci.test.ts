@@ -3,6 +3,7 @@ import { buildResult } from "../../../../checker/check/build-result.ts";
 import { collectMergedEvidence } from "../../../../checker/check/merged-evidence.ts";
 import { replayExactly } from "../../../../checker/check/replay.ts";
 import { MergedSearch } from "../../../../checker/engines/merged/merged-search.ts";
+import type { MergedTuning } from "../../../../checker/engines/merged/tuning.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge, listSeedsUntil, seedCount } from "../../../large.ts";
 import {
@@ -17,9 +18,10 @@ import { type Assumed, decideRecovery } from "./recovery-oracle.ts";
 const NO_LIMITS = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
 /** The oracle has examined the loops within the bound, so the search need not look for one. */
-const search = (election: ReturnType<typeof toInstance>) => {
+const search = (election: ReturnType<typeof toInstance>, tuning: Partial<MergedTuning> = {}) => {
   const model = { ...buildModel(election), skipsAudits: true as const };
-  const merged = new MergedSearch(model);
+  const merged = new MergedSearch(model, false, tuning);
+  merged.triesLowerBounds = true;
   merged.areRealLoopsKnown = true;
   let ending = merged.advance(1_000, NO_LIMITS);
   while (ending === "more") ending = merged.advance(1_000, NO_LIMITS);
@@ -57,11 +59,15 @@ const readAssumptions = (lines: readonly string[]): Assumed => {
 };
 
 /** Returns what kind of result the election has, after comparing that with the oracle. */
-const compareWithOracle = (election: Election, seed: number) => {
+const compareWithOracle = (
+  election: Election,
+  seed: number,
+  tuning: Partial<MergedTuning> = {},
+) => {
   const withTurns = decideRecovery(election, { takesTurns: true });
   if (withTurns === "loops within" || withTurns === "too large") return "skipped";
   const instance = toInstance(election);
-  const { verdict, violations, risingRun, assumptions = [], message } = search(instance);
+  const { verdict, violations, risingRun, assumptions = [], message } = search(instance, tuning);
   const about = `seed ${seed}: ${message}`;
   expect(verdict, about).not.toBe("error");
   const [trace = risingRun] = violations;
@@ -118,3 +124,28 @@ test("a generated duel is not verified if a limit on another number ends it", ()
   }
   expect(refused).toBeGreaterThanOrEqual(3);
 });
+
+const TUNINGS: Record<string, Partial<MergedTuning>> = {
+  "early runs and lower bounds": { headStartWork: 0, startWork: 0 },
+  "joint stages": { statesBeforeJoining: 0, minJoinedRounds: 1 },
+  "stages that are not shared": { maxSharedStates: 0 },
+};
+
+test.for(Object.keys(TUNINGS))(
+  "%s change no proof of a generated election, and agree with the oracle",
+  (name) => {
+    let verified = 0;
+    for (const seed of listSeedsUntil(isLarge ? seedCount(150) : 16, () => verified >= 4)) {
+      const election =
+        seed % 2 === 0 ? generateElection(seed) : addRequests(generateElection(seed), seed);
+      const found = compareWithOracle(election, seed, TUNINGS[name]);
+      if (found === "skipped") continue;
+      const isVerified = search(toInstance(election)).verdict === "verified";
+      // A joint stage is less precise, so its terms may reach the end of this short type.
+      if (name !== "joint stages" || !isVerified)
+        expect(found.startsWith("verified"), `seed ${seed}`).toBe(isVerified);
+      if (found.startsWith("verified")) verified++;
+    }
+    expect(verified).toBeGreaterThanOrEqual(4);
+  },
+);

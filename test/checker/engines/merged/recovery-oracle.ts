@@ -153,7 +153,7 @@ export const decideRecovery = (election: Election, assumed: Assumed): Outcome =>
       for (const s of fresh) waits.set(s, { mayFire: 0, pending: 3 });
       if (waits.size >= MAX_STATES) return undefined;
       for (const wait of findWaits([...fresh]))
-        if (wait.some((s) => !has(s, 2))) allow(wait, 3);
+        if (mayEnter === isOwed && wait.some((s) => !has(s, 2))) allow(wait, 3);
         else
           for (const n of [0, 1])
             for (const part of findWaits(wait.filter((s) => getEnabled(s) & (1 << n))))
@@ -161,7 +161,8 @@ export const decideRecovery = (election: Election, assumed: Assumed): Outcome =>
       return waits.get(start);
     };
   };
-  // A run that owes its goal for good waits only among the states that miss it. Until then, any wait will do.
+  // A run that owes its goal for good waits only among the states that miss it. Until then, any wait will do
+  // for a timeout that stays enabled in it.
   const getOwingWait = createWaits(isOwed, true);
   const getAnyWait = createWaits(() => true, !assumed.omitsLaterRequests);
 

@@ -95,14 +95,14 @@ const Node = oneOf("a", "b");
 
 /** Two nodes outbid each other while `mayBid` allows it, unless they wait for a timeout. Faults raise the term too. */
 export const limitDuel =
-  (mayBid: (s: Untyped, n: string) => boolean) =>
+  (mayBid: (s: Untyped, n: string) => boolean, countsTries = true) =>
   (isBroken: boolean): Design => {
     const isDue = (s: Untyped, { n }: Untyped) =>
       isOpen(s) && s.last !== n && (!isBroken || mayBid(s, n));
     const bid = (s: Untyped, { n }: Untyped) => [
       nextTerm(s),
       (s.last = n),
-      isBroken && s.tries[n]++,
+      isBroken && countsTries && s.tries[n]++,
     ];
     return {
       parts: () => ({
@@ -116,6 +116,34 @@ export const limitDuel =
       }),
     };
   };
+
+/**
+ * Each promise makes the rival bid again, unless it waits for a timeout. The broken acceptor promises only while it
+ * `hasRoom`. Faults let the rival go on after that, so its own step shows no limit.
+ */
+const limitAcceptor =
+  (variables: object, hasRoom: (s: Untyped) => boolean, record: Code) =>
+  (isBroken: boolean): Design => ({
+    parts: () => ({
+      ...variables,
+      actions: {
+        bid: step(
+          (s) => isOpen(s) && !s.flag,
+          (s) => [nextTerm(s), (s.flag = true)],
+          isBroken ? undefined : "timeout",
+        ),
+        promise: step(
+          (s) => s.flag && isOpen(s) && (!isBroken || hasRoom(s)),
+          (s, args) => [record(s, args), (s.flag = false)],
+        ),
+        lose: fault(
+          (s) => s.flag,
+          (s) => (s.flag = false),
+        ),
+        win: step((s) => (isBroken ? s.flag : s.term > 3), finish),
+      },
+    }),
+  });
 
 /** In the broken design, a guard ends a duel of ballots, and only `raise` changes the number in the bound. */
 const boundOtherNumber =
@@ -516,6 +544,69 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
   "a limit on another number does not end a duel": limitDuel((s) => s.tries.a + s.tries.b < 4),
   "a limit for each node does not end a duel": limitDuel((s, n) => s.tries[n] < 2),
   "a limit for one node does not end a duel": limitDuel((s, n) => n === "b" || s.tries.a < 2),
+  "a limit on the term of one node does not end a duel": limitDuel(
+    (s, n) => n === "b" || s.term < 4,
+    false,
+  ),
+  "a log that the acceptor fills does not end a duel": limitAcceptor(
+    { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
+    (s) => s.log.length < 5,
+    (s) => s.log.push(true),
+  ),
+  "a countdown of the acceptor does not end a duel": limitAcceptor(
+    { state: { left: range(-12, 5) }, init: { left: 5 } },
+    (s) => s.left > 0,
+    (s) => s.left--,
+  ),
+  "a limit on the acceptor's ballot does not end a duel": limitAcceptor(
+    { state: { promised: range(0, 12) }, init: { promised: 0 } },
+    (s) => s.term <= 5,
+    (s) => (s.promised = s.term),
+  ),
+  "a request after the recovery starts no livelock": (isBroken) => ({
+    parts: () => ({
+      state: { leaks: range(0, 9) },
+      init: { leaks: 0 },
+      actions: {
+        ...CROSSING,
+        // Random runs hardly take nine of these in a row, so only the merged states show the livelock.
+        leak: fault(
+          (s) => s.term === 0 && s.leaks < 9,
+          (s) => s.leaks++,
+        ),
+        submit: request(
+          (s) => s.term > 1 && !s.flag,
+          (s) => (s.flag = true),
+        ),
+        elect: timeout((s) => s.flag, nextTerm),
+        serve: step(
+          (s) => !(isBroken && s.leaks === 9),
+          (s) => (s.flag = false),
+        ),
+      },
+      liveness: ANSWERED,
+    }),
+  }),
+  "a stopped clock keeps no lease that is never renewed": (isBroken) => ({
+    options: { faultsWithin: (s: Untyped) => s.term <= 2 },
+    parts: () => ({
+      state: { now: range(0, 2), since: range(0, 2) },
+      init: { now: 0, since: 0 },
+      actions: {
+        tick: step(
+          (s) => isBroken && s.now < 2,
+          (s) => s.now++,
+        ),
+        acquire: timeout(isOpen, (s) => [nextTerm(s), (s.flag = true), (s.since = s.now)]),
+        finish: step((s) => s.flag && s.since === s.now, finish),
+        expire: step(
+          (s) => s.since < s.now,
+          (s) => (s.done = false),
+        ),
+      },
+      liveness: { served: eventuallyAlways((s: Untyped) => s.done) },
+    }),
+  }),
   "a limit on the term does not end a duel that has larger steps than a retry": (isBroken) => ({
     parts: () => ({
       actions: {
@@ -582,7 +673,7 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       init: { now: 0, deadline: 1 },
       actions: {
         tick: step(
-          (s) => s.now < 4,
+          (s) => isBroken && s.now < 4,
           (s) => s.now++,
         ),
         suspect: fault(isOpen, nextTerm),
@@ -592,7 +683,7 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
               (s) => [nextTerm(s), (s.deadline = s.now + 1)],
             )
           : timeout(isOpen, nextTerm),
-        finish: step((s) => s.term > 0 && s.now === 4, finish),
+        finish: step((s) => s.term > 0 && (!isBroken || s.now === 4), finish),
       },
     }),
   }),

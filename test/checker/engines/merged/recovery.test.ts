@@ -143,11 +143,30 @@ describe("a proof of recovery", () => {
     ]);
   });
 
-  test("says beside the property that it rests on a stopped clock", async () => {
-    const result = await check(buildTrap("a stopped clock does not end a duel", false));
-    expect(resultText(result)).toContain(
-      "served (if faults end within the bound, and if tick really stops at now = 4)",
-    );
+  test("names no timeout that is enabled only while a request is being served", async () => {
+    expect(
+      await listLaterLines(
+        RECOVERY_TRAPS["a request after the recovery starts no livelock"](false),
+      ),
+    ).toEqual([]);
+  });
+
+  test("takes a phase that several actions count up for no stopped clock", async () => {
+    const enter = (phase: number) =>
+      step(
+        (s) => s.phase === phase - 1,
+        (s) => (s.phase = phase),
+      );
+    const actions = {
+      prepare: enter(1),
+      accept: enter(2),
+      commit: enter(3),
+      retry: timeout(isOpen, nextTerm),
+      finish: step((s) => s.term > 2, finish),
+    };
+    const parts = () => ({ actions, state: { phase: range(0, 3) }, init: { phase: 0 } });
+    const result = await check(buildTermDesign({ parts }));
+    expect(result.verdict, resultText(result)).toBe("verified");
   });
 
   test("takes a timer that is set back for no stopped clock", async () => {
@@ -328,7 +347,15 @@ describe("a recovery that is not proved", () => {
       /outbid stops raising ballot.*bound ballot in faultsWithin/,
     ],
     ["a countdown does not end a duel", /no step without a fault raises a number/],
-    ["a stopped clock does not end a duel", /tick stops at now = 4/],
+    ["a stopped clock does not end a duel", /tick stops for good at now = 4/],
+    [
+      "a log that the acceptor fills does not end a duel",
+      /use up log\.length: promise stops changing it at 5/,
+    ],
+    [
+      "a countdown of the acceptor does not end a duel",
+      /use up left: promise stops changing it at 0/,
+    ],
     [
       "a limit on the length of a list does not end a duel",
       /append stops raising log\.length at 6/,
