@@ -24,6 +24,9 @@ const RELEASED_TARGETS = ["async-commit.ts#fix", "view-change.ts#fix"];
 /** Here the nodes' own states are many, which merging does not help with. */
 const LARGE_TARGET = "price-boards.ts#flaky";
 
+/** Elections of real size, with the CPU seconds that each should take. */
+const ELECTION_TARGET_SECONDS = { "./prevote.ts#fix": 15, "raft-progress/one-stops": 5 };
+
 const MAX_EXACT_SECONDS = 60;
 const MAX_MEDIAN_RATIO = 2;
 const MAX_RATIO = 4;
@@ -37,7 +40,14 @@ const readDesign = (name: string): [string, string] => {
 const measure = (project: string, target: string, engine: string, runs: number): CommandCost => {
   const limit = engine === "compiled" ? ["--time", `${MAX_EXACT_SECONDS}`] : [];
   const run = () =>
-    measureCheck(project, [`./${target}`, "--engine", engine, "--workers", "1", ...limit]);
+    measureCheck(project, [
+      target.includes("/") ? target : `./${target}`,
+      "--engine",
+      engine,
+      "--workers",
+      "1",
+      ...limit,
+    ]);
   const first = run();
   if (first.verdict === "incomplete") return first;
   return median([first, ...Array.from({ length: runs - 1 }, run)], (cost) => cost.cpuSeconds);
@@ -91,7 +101,28 @@ const compareReleases = (projects: readonly string[], runs: number): string => {
   return formatTable([["--engine merged", "CPU s", "last release", "speed-up"], ...rows, large]);
 };
 
+/** The merged engine alone tries no lower bounds, so `auto` adds those and the exact search. */
+const measureElections = (project: string, runs: number): string => {
+  const rows = Object.entries(ELECTION_TARGET_SECONDS).map(([target, seconds]) => {
+    const [auto, merged] = ["auto", "merged"].map((engine) =>
+      measure(project, target, engine, runs),
+    );
+    const ratio = (getSeconds(auto) / getSeconds(merged)).toFixed(2);
+    return [target, auto.verdict, formatCost(auto), formatCost(merged), ratio, `${seconds}`];
+  });
+  return formatTable([
+    ["election", "verdict", "auto", "merged", "auto / merged", "target"],
+    ...rows,
+  ]);
+};
+
+const readDesigns = (): Record<string, string> =>
+  Object.fromEntries(readdirSync(FOLDER).map(readDesign));
+
+export const benchElections = (runs: number): string =>
+  withProjects(readDesigns(), undefined, ([project]) => measureElections(project, runs));
+
 export const benchMerged = (runs: number, release: string): string =>
-  withProjects(Object.fromEntries(readdirSync(FOLDER).map(readDesign)), release, (projects) =>
+  withProjects(readDesigns(), release, (projects) =>
     [compareEngines(projects[0], runs), compareReleases(projects, runs)].join("\n\n"),
   );

@@ -16,7 +16,7 @@ import { benchDatabase } from "./database.ts";
 import { type Figures, generatedPerSecond, median, statesPerSecond } from "./figures.ts";
 import { benchHistories } from "./histories.ts";
 import { benchLockstep } from "./lockstep.ts";
-import { benchMerged } from "./merged.ts";
+import { benchElections, benchMerged } from "./merged.ts";
 import { preparePeers } from "./peers.ts";
 import { benchPlanSpeed } from "./plans.ts";
 import { benchRealistic } from "./realistic.ts";
@@ -72,6 +72,8 @@ if (values.only === "realistic") process.exit();
 if (values.only === "merged" || values.only === "")
   console.log(`${benchMerged(runs, getRelease())}\n`);
 if (values.only === "merged") process.exit();
+if (values.only === "elections" || values.only === "") console.log(`${benchElections(runs)}\n`);
+if (values.only === "elections") process.exit();
 if (values.only === "cores" || values.only === "")
   console.log(`${benchCores(runs, getRelease())}\n`);
 if (values.only === "cores") process.exit();

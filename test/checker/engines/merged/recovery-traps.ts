@@ -150,15 +150,15 @@ const boundOtherNumber =
   (raise: object) =>
   (isBroken: boolean): Design => ({
     parts: () => ({
-      state: { ballot: range(0, 12) },
-      init: { ballot: 0 },
+      state: { ballot: range(0, 12), isFirstAhead: boolean },
+      init: { ballot: 0, isFirstAhead: false },
       actions: {
         crash: fault(always, (s) => (s.flag = true)),
         raise,
         outbid: isBroken
           ? step(
               (s) => s.ballot < 5,
-              (s) => s.ballot++,
+              (s) => [s.ballot++, (s.isFirstAhead = !s.isFirstAhead)],
             )
           : timeout(isOpen, nextTerm),
         finish: step((s) => s.ballot === 5 || (!isBroken && s.term > 2), finish),
