@@ -14,7 +14,17 @@ const loadInstance = async (target: string) => {
   return instances.find((one) => one.target === target && !("mutant" in one))!;
 };
 
-const RELEASES = ["0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"];
+const RELEASES = [
+  "0.3.0",
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+  "0.8.0",
+  "0.9.0",
+  "0.10.0",
+  "0.11.0",
+];
 const TARGETS = [
   ["raft/2-2-1-1-crashes", "the basic protocol"],
   ["raft/late-append", "a scenario"],
