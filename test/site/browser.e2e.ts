@@ -113,6 +113,19 @@ describe("the playground", () => {
     await viewer().getByText("Step 1 of 2").waitFor();
   });
 
+  test("checks progress while a node is down", async () => {
+    const { text } = blocksOf("draft").find(({ page }) => page === "docs/how-to/nodes-down.md")!;
+    // The playground keeps the name of the instance that is selected.
+    const copies = text.replace("export const three", "export const two");
+    expect(await checkSpec(copies)).toMatch(/^violated/);
+    expect(await checkSpec(copies.replace("NEEDED = 3", "NEEDED = 2"))).toMatch(/^verified/);
+    for (const example of ["raft-progress", "paxos-progress"]) {
+      await page.getByLabel("Example").selectOption(example);
+      await press("Check");
+      expect(await waitForResult()).toMatch(new RegExp(`^verified ?${example}/`));
+    }
+  });
+
   test("keeps Check, the code and the result in view side by side", async () => {
     await checkSpec(FIRST_EXAMPLE);
     const getBox = async (selector: string) => (await page.locator(selector).boundingBox())!;
