@@ -22,6 +22,8 @@ export const oneBallot = instance("one-ballot", { nodes: 3, proposers: 2, faulty
 export const oneStops = instance("one-stops", { nodes: 3, proposers: 2, faultyBallots: 2 });
 /** One proposer has a second ballot under faults. */
 export const threeBallots = instance("three-ballots", { nodes: 3, proposers: 2, faultyBallots: 3 });
+/** Every node proposes, and faults go on through one ballot of each. */
+export const allPropose = instance("all-propose", { nodes: 3, proposers: 3, faultyBallots: 3 });
 
 const { actions } = oneStops.spec;
 
