@@ -109,13 +109,15 @@ export const benchRestarts = async (only: string, createFolder: () => string): P
     let raftMs: number | undefined;
     for (const name of new Set(["raft", ...selected])) {
       const { all, one } = await timeRestarts(name, size, createFolder());
-      raftMs ??= sum(all.answerMs);
-      const ratio = sum(all.answerMs) / raftMs;
+      // Some logs recover before `start` returns and others after it, so both times count.
+      const totalMs = sum(all.startMs) + sum(all.answerMs);
+      raftMs ??= totalMs;
+      const ratio = totalMs / raftMs;
       const verdict = ratio <= MAX_RATIO_TO_RAFT ? "met" : "MISSED";
       console.log(`${nameRow(name)}: one follower ${formatTimes(one)}`);
       console.log(
         `${nameRow(name)}: all nodes ${formatTimes(all)}; ` +
-          `${ratio.toFixed(1)} times Raft, at most ${MAX_RATIO_TO_RAFT}: ${verdict} ` +
+          `${ratio.toFixed(1)} times Raft in all, at most ${MAX_RATIO_TO_RAFT}: ${verdict} ` +
           `(load ${loadavg()[0].toFixed(1)} on ${availableParallelism()} cores)`,
       );
     }
