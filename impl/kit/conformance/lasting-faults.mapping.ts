@@ -8,6 +8,7 @@ const OPTIONS = Object.keys({
   canRecover: true,
   repliesWithoutRetry: true,
   settlesAtRate: true,
+  fallbackRate: true,
   freezes: true,
   isFullyObserved: true,
 } satisfies Record<keyof LastingFaults<never>, true>);
@@ -19,11 +20,15 @@ const OPTIONAL_KINDS = LASTING_FAULT_KINDS.filter((kind) => kind !== "deadNode")
 export const validateLastingFaults = (options: LastingFaults<never>): void => {
   requireKnown("lastingFaults", Object.keys(options), OPTIONS);
   requireKnown("lastingFaults.except", Object.keys(options.except ?? {}), OPTIONAL_KINDS);
-  for (const name of ["settlesAtRate", "freezes"] as const) {
+  for (const name of ["settlesAtRate", "fallbackRate", "freezes"] as const) {
     const value = options[name];
     if (value !== undefined && !(Number.isFinite(value) && value > 0))
       throw new SpecError(
         `lastingFaults.${name} is ${value}; it must be a positive, finite number.`,
       );
   }
+  if (options.fallbackRate !== undefined && options.settlesAtRate === undefined)
+    throw new SpecError(
+      "lastingFaults.fallbackRate has no effect without settlesAtRate. Set both, or remove it.",
+    );
 };

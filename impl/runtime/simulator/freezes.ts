@@ -94,6 +94,11 @@ export class Freezes<P extends Protocol> {
    * not recovered from a storm. No storm precedes the last freeze, so it does not apply there.
    */
   #isLast = false;
+  /**
+   * Whether the cluster has once failed to settle at `settlesAtRate`. Later freezes do not try that
+   * rate again, because a few such tries would use up the run's steps.
+   */
+  #usesFallbackRate = false;
 
   constructor(
     simulation: Simulation<P>,
@@ -360,10 +365,7 @@ export class Freezes<P extends Protocol> {
     this.#require("", () =>
       statistics.answered < minAnswered ? clients.waiting : this.#listSilentNodes(),
     );
-    if (!isIdle && settlesAtRate !== undefined) {
-      clients.keepBusy(settlesAtRate);
-      this.#require("under a steady load, ", () => this.#listUnsettled());
-    }
+    if (!isIdle && settlesAtRate !== undefined) this.#requireSettlingUnderLoad(settlesAtRate);
     clients.finish();
     if (!this.#mayMissLeader)
       this.#require("", () => (clients.areDone ? this.#listUnsettled() : clients.waiting));
@@ -371,12 +373,29 @@ export class Freezes<P extends Protocol> {
     for (const { kind } of this.#faults) this.survived[kind] = (this.survived[kind] ?? 0) + 1;
   }
 
+  /** With `fallbackRate`, a cluster that does not settle gets a second try under that lighter load. */
+  #requireSettlingUnderLoad(requestsPerSecond: number): void {
+    const { fallbackRate } = this.#options;
+    const load = "under a steady load, ";
+    const listMissing = () => (this.#checkExcused() ? [] : this.#listUnsettled());
+    if (fallbackRate !== undefined && !this.#usesFallbackRate) {
+      this.#clients.keepBusy(requestsPerSecond);
+      if (this.#progress.tryUntilNone(listMissing, load).length === 0) return;
+      this.#usesFallbackRate = true;
+    }
+    this.#clients.keepBusy(fallbackRate ?? requestsPerSecond);
+    this.#progress.runUntilNone(listMissing, load);
+  }
+
   /** Runs the cluster until nothing is missing. `load` describes the clients, for a stall's report. */
   #require(load: string, listMissing: () => readonly string[]): void {
-    this.#progress.runUntilNone(() => {
-      this.#isExcused ||= this.#faulty.length > 0 && !this.#tolerates(this.#faulty);
-      return this.#isExcused ? [] : listMissing();
-    }, load);
+    this.#progress.runUntilNone(() => (this.#checkExcused() ? [] : listMissing()), load);
+  }
+
+  /** Updates `#isExcused` from the cluster's present state, and returns it. */
+  #checkExcused(): boolean {
+    this.#isExcused ||= this.#faulty.length > 0 && !this.#tolerates(this.#faulty);
+    return this.#isExcused;
   }
 
   /**

@@ -21,6 +21,12 @@ export interface LastingFaults<State> {
   readonly repliesWithoutRetry?: boolean;
   /** The cluster must also settle while clients send about this many requests per second. */
   readonly settlesAtRate?: number;
+  /**
+   * A cluster that does not settle at `settlesAtRate` gets a second try at this rate, which then
+   * holds for the rest of the run. Set it only in runs whose limits are so tiny that a correct node
+   * may be unable to keep up.
+   */
+  readonly fallbackRate?: number;
   /** The number of storms and freezes in a run. Default: 12, or fewer if they take many steps. */
   readonly freezes?: number;
   /** Whether the observer sees all freezes. By default it sees the first few, which saves time. */

@@ -64,6 +64,8 @@ test.each([
   [{ settleAtRate: 1 }, 'lastingFaults: "settleAtRate" is unknown'],
   [{ except: { disk: "" } }, 'lastingFaults.except: "disk" is unknown'],
   [{ settlesAtRate: 0 }, "lastingFaults.settlesAtRate is 0"],
+  [{ settlesAtRate: 20, fallbackRate: 0 }, "lastingFaults.fallbackRate is 0"],
+  [{ fallbackRate: 1 }, "lastingFaults.fallbackRate has no effect without settlesAtRate"],
 ])("lastingFaults rejects %j", async (lastingFaults, message) => {
   await expect(check({ lastingFaults })).rejects.toThrow(message);
 });

@@ -106,6 +106,30 @@ const hasSlowTransfers = ({
   piece?: number;
 }): boolean => keep < 20 && piece < 100_000;
 
+/**
+ * A supervised leader also retains no more than `maxCommandsSize`, and 500 characters are about three
+ * entries. If more arrive during each transfer, a correct follower needs one snapshot after another
+ * until the writes slow down.
+ */
+const retainsFewEntries = ({ maxCommandsSize }: SimulatedLimits): boolean =>
+  maxCommandsSize < TINY_SUPERVISOR_LIMITS.maxCommandsSize;
+
+/** At this many requests per second, a whole transfer fits between two of them. */
+const LIGHT_RATE = 1;
+
+/** Returns the load under which a run must settle, if its limits call for less than the plan's. */
+const findLighterLoad = (
+  config: object,
+  limits: SimulatedLimits | undefined,
+  planRate: number | undefined,
+): { settlesAtRate: number } | { fallbackRate: number } | undefined => {
+  if (hasSlowTransfers(config)) return { settlesAtRate: LIGHT_RATE };
+  // Most of these runs do settle at the plan's rate, and their replay codes depend on it.
+  if (planRate !== undefined && limits !== undefined && retainsFewEntries(limits))
+    return { fallbackRate: LIGHT_RATE };
+  return undefined;
+};
+
 /** With short timeouts, one lost heartbeat rightly starts an election. */
 const toleratesLoss = ({ config, profile }: Scenario): boolean =>
   isSinceVersion(profile, 7) &&
@@ -162,12 +186,11 @@ export const simulateScenario = <W extends Schema, S>(
   } = scenario;
   const drawNode = (draw: Chooser) => drawOneOf(draw, nodes);
   const config = { ...scenario.config, ...scenario.profile?.drawLimits({ keep: 0, batch: 1 }) };
+  const lighterLoad = findLighterLoad(config, limits, progress.lastingFaults?.settlesAtRate);
   const simulation = kitSimulation(protocol, {
     ...options,
     ...progress,
-    ...(hasSlowTransfers(config) && {
-      lastingFaults: { ...progress.lastingFaults, settlesAtRate: 1 },
-    }),
+    ...(lighterLoad && { lastingFaults: { ...progress.lastingFaults, ...lighterLoad } }),
     nodes,
     config,
     next: (draw, count) => next(draw, count, scenario.profile) as never,
