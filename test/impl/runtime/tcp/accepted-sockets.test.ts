@@ -79,3 +79,19 @@ test("a Redis client that was refused and stays connected does not block the clo
   await once(refused, "end");
   expect(await settlesInTime(server.close())).toBe(true);
 });
+
+test.each(["TCP", "TLS"])("a health check of a %s port is not reported", async (kind) => {
+  const { transport, events } =
+    kind === "TLS" ? await secureNode({}) : await startEchoNode("ann", { peers: {} });
+  for (const leave of ["end", "resetAndDestroy"] as const) {
+    const socket = await open(transport.address);
+    await sleep(50);
+    await waitForClose(socket[leave]());
+  }
+  const talker = await open(transport.address);
+  const { localPort } = talker;
+  await waitForClose(talker.end("GET / HTTP/1.1\r\n\r\n"));
+  const listClosed = () => events.filter((event) => event.kind === "closed");
+  await expect.poll(() => listClosed().length, { timeout: 20_000 }).toBeGreaterThan(0);
+  expect(listClosed()).toMatchObject([{ remote: expect.stringContaining(`:${localPort}`) }]);
+});
