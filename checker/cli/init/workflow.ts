@@ -53,6 +53,7 @@ export const generateWorkflow = (folder: string, setup: ProjectSetup): string =>
   // TypeScript 7 cannot find packages under Plug'n'Play.
   const environment = setup.usesPlugAndPlay ? "    env: { YARN_NODE_LINKER: node-modules }\n" : "";
   // A push to any other branch would run the job a second time for its pull request.
+  // That also leaves out the branches of a merge queue, which would wait for the job in vain.
   const defaultBranch = findDefaultBranch(setup);
   const branches = defaultBranch === undefined ? USUAL_BRANCHES : [defaultBranch];
   // The cache of setup-node would look for a package manager or a lock file that may not be there.
@@ -61,6 +62,7 @@ on:
   push:
     branches: [${branches.map((branch) => JSON.stringify(branch)).join(", ")}]
   pull_request:
+  merge_group:
 jobs:
   check:
     runs-on: ubuntu-latest
