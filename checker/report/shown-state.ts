@@ -10,9 +10,9 @@ import { listPartsWithInternals } from "../model/definition/part-internals.ts";
 import { asSchema } from "../model/schema/schema.ts";
 import type { Json, Trace } from "../result.ts";
 import type { RecordedState } from "../trace/derived-values.ts";
+import { omitField } from "./omit-field.ts";
 import { getVariableShapes, type Shape, toShape } from "./state-shape.ts";
 import { formatState, formatStateChanges, type JsonState } from "./state-text.ts";
-import { isObject } from "./value-text.ts";
 
 /** Formats all variables and derived values. */
 export const formatShownState = (step: RecordedState, spec: AnySpec | undefined): string[] => [
@@ -82,7 +82,7 @@ export const omitHiddenVariables = (trace: Trace, hidden: readonly string[] = []
   if (hidden.length === 0) return trace;
   const paths = hidden.map((path) => path.split("."));
   const omit = <T extends JsonState>(values: T): T =>
-    paths.filter(([name]) => Object.hasOwn(values, name)).reduce<Json>(omitPath, values) as T;
+    paths.filter(([name]) => Object.hasOwn(values, name)).reduce<Json>(omitField, values) as T;
   return {
     ...trace,
     steps: trace.steps.map((step) => ({
@@ -92,18 +92,6 @@ export const omitHiddenVariables = (trace: Trace, hidden: readonly string[] = []
       ...(step.derivedErrors && { derivedErrors: omit(step.derivedErrors) }),
     })),
   };
-};
-
-const omitPath = (value: Json, path: readonly string[]): Json => {
-  if (!isObject(value)) return value;
-  const [name, ...rest] = path;
-  if (!Object.hasOwn(value, name))
-    // This may be a map, so apply the path to each of its values.
-    return Object.fromEntries(
-      Object.entries(value).map(([key, child]) => [key, omitPath(child, path)]),
-    );
-  const { [name]: found, ...others } = value;
-  return rest.length === 0 ? others : { ...value, [name]: omitPath(found, rest) };
 };
 
 /** Rejects unknown names, because a misspelled one would silently hide nothing. */

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { EMPTY_CONTEXT } from "../../../checker/report/context.ts";
 import { formatCounterexample } from "../../../checker/report/result-text.ts";
-import { validateHiddenVariables } from "../../../checker/report/shown-state.ts";
+import {
+  omitHiddenVariables,
+  validateHiddenVariables,
+} from "../../../checker/report/shown-state.ts";
 import {
   ids,
   instance,
@@ -62,6 +65,12 @@ test("--hide omits variables and fields from a trace", async () => {
   expect(withoutLog).toContain("node[node1].turn: 0 -> 1");
   expect(await formatTrace(LONG_TRACE, ["node"])).not.toContain("node");
   expect(await formatTrace(LONG_TRACE, ["x", "node.turn"])).toContain("node[node1].log[0]: 0 -> 2");
+});
+
+test("--hide omits a field from each member of a set or a network", () => {
+  const state = { network: [{ type: "Vote", term: 1 }] };
+  const { steps } = omitHiddenVariables({ steps: [{ state }] } as never, ["network.term"]);
+  expect(steps[0].state).toEqual({ network: [{ type: "Vote" }] });
 });
 
 test("--hide rejects a misspelled variable", () => {

@@ -12,7 +12,7 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { listLivenessNames, type Model } from "../../../checker/model/definition/model.ts";
 import { DEADLOCK } from "../../../checker/model/definition/properties.ts";
 import { PropertyEvaluator } from "../../../checker/model/semantics/property-evaluator.ts";
-import { omitField } from "../../../checker/report/page/browser/hidden.ts";
+import { omitField } from "../../../checker/report/omit-field.ts";
 import { findLanes, type Lanes } from "../../../checker/report/page/lanes.ts";
 import type { TraceData } from "../../../checker/report/page/page-data.ts";
 import { buildTraceData, createPageSources } from "../../../checker/report/page/trace-data.ts";

@@ -2,26 +2,13 @@
 // A hidden path consists of a variable and fields. It omits the keys of maps and lists.
 
 import type { Json, StateRead } from "../../../result.ts";
+import { omitField } from "../../omit-field.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { TraceData } from "../page-data.ts";
-import { isObject } from "../values.ts";
 
 /** Whether a path is hidden, by itself or as part of something that is. */
 export const isHidden = ({ hidden = [] }: TraceData, path: readonly string[]): boolean =>
   path.some((_, i) => hidden.includes(path.slice(0, i + 1).join(".")));
-
-/** Removes a field from a record, or from each record in a collection. */
-export const omitField = (value: Json, path: readonly string[]): Json => {
-  if (Array.isArray(value)) return value.map((member) => omitField(member, path));
-  if (!isObject(value)) return value;
-  const [name, ...rest] = path;
-  if (!Object.hasOwn(value, name))
-    return Object.fromEntries(
-      Object.entries(value).map(([key, member]) => [key, omitField(member, path)]),
-    );
-  const { [name]: field, ...others } = value;
-  return rest.length === 0 ? others : { ...value, [name]: omitField(field, rest) };
-};
 
 /** Removes the hidden fields from the value at a path. */
 export const omitHiddenFields = (
