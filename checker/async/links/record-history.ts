@@ -64,7 +64,9 @@ export const recordHistory = <State>(
 
   return async (invocation, call, complete = (result) => inferCompletion(invocation, result)) => {
     // Otherwise it would start in the step in which the last one ended, and overlap more than it must.
-    await world.later();
+    await new Promise<void>((resume) =>
+      simulation.getRunningActor().defer("starts an operation", resume),
+    );
     const { id } = simulation.getRunningActor();
     let process = id;
     for (let number = 2; busyClients.has(process); number++) process = `${id}#${number}`;

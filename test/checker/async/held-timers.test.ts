@@ -196,3 +196,15 @@ test("a pause that uses up settled(ms) is named, and waiting again fails only wr
   expect(wrong.verdict).toBe("violated");
   expect(scenarioText(wrong)).not.toContain("runs out");
 });
+
+test("a delayed body gets no line about world.later(), which the scenario never calls", async () => {
+  const result = await explore((world) => {
+    fakeFetch(world, "https://files.example", { "GET /a": () => Response.json({ size: 1 }) });
+    world.process("client", async () => {
+      const signal = AbortSignal.timeout(2000);
+      await (await fetch("https://files.example/a", { signal })).json();
+    });
+  });
+  expect(scenarioText(result)).toContain("the timer of 2000 ms never fires");
+  expect(scenarioText(result)).not.toContain("world.later");
+});
