@@ -14,6 +14,8 @@ export interface IdRecipe {
   readonly variables: readonly string[];
   /** A buffer of random bytes, whose content is part of the state. */
   readonly pool?: string;
+  /** Whether a later id of one generator sorts after an earlier one. */
+  readonly isSortable?: boolean;
   /** Returns the first value of each variable. */
   readonly createValues: (draw: DrawBytes) => unknown[];
 }
@@ -47,24 +49,28 @@ export const ID_RECIPES: readonly IdRecipe[] = [
   {
     pattern: /\bupdateV[17]State\)?\((_state\w*),/g,
     variables: UUID_FIELDS.map((field) => `$1.${field}`),
+    isSortable: true,
     createValues: () => UUID_FIELDS.map(() => undefined),
   },
   // The same for v7 in uuid 10.
   {
     pattern: /\b_seqHigh\s*=\s*seqHigh\b/g,
     variables: ["_msecs", "_seqHigh", "_seqLow"],
+    isSortable: true,
     createValues: () => [0, null, null],
   },
   // The package uuidv7 creates its generator on first use.
   {
     pattern: /\bdefaultGenerator\s*=\s*new V7Generator\b/g,
     variables: ["defaultGenerator"],
+    isSortable: true,
     createValues: () => [undefined],
   },
   // ulid's `monotonicFactory` counts within a millisecond.
   {
     pattern: /\blastRandom\s*=\s*incrementBase32\(/g,
     variables: ["lastTime", "lastRandom"],
+    isSortable: true,
     createValues: () => [0, undefined],
   },
   // cuid2 hashes a counter and a fingerprint of the process, along with new random numbers.
@@ -89,12 +95,15 @@ export const ID_RECIPES: readonly IdRecipe[] = [
   {
     pattern: /\bif\s*\(PROCESS_UNIQUE\s*===\s*null\)/g,
     variables: ["ObjectId.index", "PROCESS_UNIQUE"],
+    isSortable: true,
     createValues: createObjectIdState,
   },
-  // Since bson 7, both are static fields.
+  // Since bson 7, both are static fields. This matches `getInc`, because Node 24 does not stop at
+  // the end of the constructor.
   {
-    pattern: /\b(?:this|ObjectId)\.PROCESS_UNIQUE\s*\?\?=/g,
+    pattern: /\bObjectId\.index\s*\+\s*1\b(?=[\s\S]{0,600}\.PROCESS_UNIQUE\s*\?\?=)/g,
     variables: ["ObjectId.index", "ObjectId.PROCESS_UNIQUE"],
+    isSortable: true,
     createValues: createObjectIdState,
   },
 ];
