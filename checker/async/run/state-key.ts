@@ -18,6 +18,7 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   for (const message of messages.toSorted(compareQueues))
     key += ` ${numbers.extend(message.id).extend(message.text).id}${describeLead(message)}`;
   if (simulation.owedLeadMs > 0) key += ` owes ${simulation.owedLeadMs}`;
+  if (simulation.outsideCalls !== undefined) key += ` outside ${simulation.outsideCalls.id}`;
   for (const readState of monitors) {
     const state = readState();
     const hidden = findHiddenState(state);
