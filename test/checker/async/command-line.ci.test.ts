@@ -159,3 +159,21 @@ test.each([
   const page = readFileSync(join(folder, "trace.html"), "utf8");
   for (const node of ["left", "right", "idle"]) expect(page).toContain(`{"name":"${node}","at":`);
 });
+
+test("check tries a slow step after verified, unless slowSchedules is 0", async () => {
+  const folder = temporaryFolder();
+  const source = `import { scenario } from "${entry}"; // "quorate/async"
+    const usesToken = (world) => {
+      const untilMs = Date.now() + 30_000;
+      const api = world.remote("api", { call: () => Date.now() < untilMs || world.fail("the token has expired") });
+      world.process("a", () => api.call());
+    };
+    export const tried = scenario(usesToken);
+    export const untried = scenario(usesToken, { slowSchedules: 0 });`;
+  writeFileSync(join(folder, "token.scenario.mjs"), source);
+  const tried = await runCli(folder, "check", "token.scenario.mjs#tried", "--fail-on-warnings");
+  expect(tried.status).toBe(0);
+  expect(tried.stdout).toContain("no step is slow. If one is, the token has expired");
+  const untried = await runCli(folder, "check", "token.scenario.mjs#untried");
+  expect([untried.status, untried.stdout.includes("no step is slow")]).toEqual([0, false]);
+});

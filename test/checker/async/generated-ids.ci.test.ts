@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
-import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
+import { explore, replay, type Scenario, scenarioText } from "../../../checker/async/index.ts";
 import { builtCommand, top } from "../../build.setup.ts";
 import { writeApp } from "./app/write-app.ts";
 
@@ -92,6 +92,12 @@ describe.each(Object.entries(GENERATORS))("%s", (_, createId) => {
     if (counterexample!.schedule.includes(":with-own-ids"))
       expect(steps.map(({ text }) => text)).toEqual(counterexample!.steps.map(({ text }) => text));
   });
+});
+
+test("a failure says that sortable ids have no common order, and not so for other ids", async () => {
+  const mentionsOrder = async (name: string) =>
+    scenarioText(await explore(pagesById(GENERATORS[name]), FEW)).includes("own generator of ids");
+  expect([await mentionsOrder("uuid v7"), await mentionsOrder("nanoid")]).toEqual([true, false]);
 });
 
 test("a replay line of 0.11.0 with own ids still fails in the same way", async () => {
