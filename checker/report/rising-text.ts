@@ -61,7 +61,10 @@ export const foldLaterRounds = (trace: Trace): { shown: Trace; summary: string[]
 const selectRefusals = (all: RisingNumber["refusedMessages"]): RisingNumber["refusedMessages"] => {
   const firsts = all.filter((one) => all.find(({ action }) => action === one.action) === one);
   const selected = [...new Set([...firsts, ...all])].slice(0, MAX_REFUSED_MESSAGES);
-  return all.filter((one) => selected.includes(one));
+  // A refusal that has read much has mostly got furthest, and so is nearest to the cause.
+  return all
+    .filter((one) => selected.includes(one))
+    .sort((a, b) => b.reads.length - a.reads.length);
 };
 
 /** Points to one round, and says how to tell a livelock from a long recovery. */

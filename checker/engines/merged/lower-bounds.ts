@@ -43,6 +43,8 @@ export class LowerBounds {
   readonly proofs = new Map<string, BoundProof>();
   /** The bound that is being checked. */
   current: TermValues | undefined;
+  /** The same, but it stays if the search is given up. */
+  unfinished: TermValues | undefined;
   #search: BoundSearch | undefined;
   #earlierWork = 0;
 
@@ -68,7 +70,7 @@ export class LowerBounds {
     try {
       for (const [i, distance] of distances.entries()) {
         if (!names.some(isWanted)) return;
-        const through = (this.current = lowerTerms(terms, distance));
+        const through = (this.current = this.unfinished = lowerTerms(terms, distance));
         const search = (this.#search = createSearch(restrictFaults(model, terms, through)));
         search.decidedElsewhere = new Set(names.filter((name) => !isWanted(name)));
         for (let isDone = false, reported = 0; !isDone; yield) {
@@ -85,7 +87,7 @@ export class LowerBounds {
             assumptions: search.liveness.listAssumptions([name]),
           });
         this.#earlierWork = this.work;
-        this.#search = undefined;
+        this.#search = this.unfinished = undefined;
       }
     } finally {
       this.#earlierWork = this.work;

@@ -14,7 +14,7 @@
 //
 // The goal is proved if some stage has no exit, no stage has a loop that a timeout need not end, and no step leaves
 // the types (stage-walk.ts). Real runs must then show that no limit has ended the recovery (recovery-limits.ts), and
-// they test the graphs (recovery-audit.ts). Without a proof, rising-runs.ts looks for a real run that shows why.
+// they test the graphs (recovery-audit.ts). Without a proof, recovery-runs.ts looks for a real run that shows why.
 //
 // Weak fairness would let a node that cannot win use up any number of terms before another one tries. So the
 // timeouts *take turns* here, and the result says so if that has left out a run.
@@ -28,31 +28,21 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
-import { readHighest } from "../../model/state/numbers.ts";
 import { negateProperty, StemSearch } from "../../search/liveness/lasso.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
-import type { Finding } from "../../search/search.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
-import {
-  CalmGraph,
-  type CalmScope,
-  createCalmSteps,
-  FULL_SCOPE,
-  listPositions,
-  type Position,
-} from "../real/calm-graph.ts";
-import { RandomCalmRuns } from "../real/random-calm-runs.ts";
+import { CalmGraph, type CalmScope, createCalmSteps } from "../real/calm-graph.ts";
 import type { RealSteps } from "../real/real-steps.ts";
-import { RisingRuns } from "../real/rising-runs.ts";
 import { findStrongTimeout, StepKinds } from "../real/step-kinds.ts";
 import { type BudgetCounter, createBudgetCounters } from "./budget-counter.ts";
-import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
+import type { Guides } from "./guided-search.ts";
 import type { LivenessProver } from "./liveness-prover.ts";
 import type { MergedSteps } from "./merged-steps.ts";
 import { RecoveryAudit } from "./recovery-audit.ts";
 import { RecoveryLimits } from "./recovery-limits.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
-import { type Entry, type Goal, listCrossings, type StageContext } from "./recovery-stage.ts";
+import { type RecoveryFailure, RecoveryRuns } from "./recovery-runs.ts";
+import { type Goal, listCrossings, type StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { findTerms, type InnerNumbers, measureNumbers, RiseCounter } from "./rise-counter.ts";
 import { listEntries, Obstacle, StageWalk } from "./stage-walk.ts";
@@ -60,28 +50,9 @@ import type { MergedTuning } from "./tuning.ts";
 
 /** The cases of a property share these runs. */
 const AUDIT_RUNS = 60;
-const MAX_STEMS = 6;
-const MAX_STATES_FOR_STEMS = 20_000;
-const RANDOM_STEMS = 40;
-const MAX_RANDOM_STEM_STEPS = 30;
-const STEM_SEED = 3;
-/** Of this many random runs with later steps, those that recover worst are searched for a bug. */
-const LATER_RUNS = 30;
-const SEARCHED_LATER_RUNS = 3;
-/** If the term rises this often after one of them has recovered, the later steps will hardly come to an end. */
-const ENDLESS_RISES = 2;
-/** Above the recovery, the proof of the later steps gives up after this many states. Without such a run, it gets more. */
+/** Above the recovery, the proof of the later steps gives up after this many states. If they may end, it gets more. */
 const MAX_STATES_IF_ENDLESS = 10_000;
 const MAX_STATES_ABOVE_RECOVERY = 200_000;
-
-export interface RecoveryFailure {
-  /** Why the case is not proved. */
-  readonly obstacle: string;
-  /** Set if a more precise graph would not help. */
-  readonly isFinal: boolean;
-  /** A real violation, or a run with `rising`. */
-  readonly finding?: Finding | undefined;
-}
 
 type Outcome = RecoveryProof | RecoveryFailure;
 
@@ -93,6 +64,7 @@ interface Case {
   readonly calm: CalmGraph;
   readonly numbers: InnerNumbers;
   readonly limits: RecoveryLimits;
+  readonly runs: RecoveryRuns;
 }
 
 /** A walk through the stages. */
@@ -133,7 +105,7 @@ export class Recovery {
   readonly #calmSteps: RealSteps;
   #numbers: InnerNumbers | undefined;
   /** These hold the memory of the case that is being proved. */
-  #calm: CalmGraph | undefined;
+  #case: Case | undefined;
   #walk: StageWalk | undefined;
   #tasks: readonly { readonly bytes: number }[] = [];
 
@@ -165,15 +137,15 @@ export class Recovery {
     const numberBytes = 8 * this.#inner.graph.states * (this.#numbers?.columns.size ?? 0);
     return [...this.#tasks, ...this.#context.shared.values()].reduce(
       (sum, { bytes }) => sum + bytes,
-      numberBytes + (this.#calm?.bytes ?? 0),
+      numberBytes + (this.#case?.runs.bytes ?? 0),
     );
   }
 
   /** Says which property is being proved, and how many states its stages have had. */
   get progress(): { readonly property: string; readonly states: number } | undefined {
     return (
-      this.#calm && {
-        property: this.#calm.model.liveness[0].name,
+      this.#case && {
+        property: this.#case.calm.model.liveness[0].name,
         states: this.#walk?.exploredStates ?? 0,
       }
     );
@@ -184,12 +156,14 @@ export class Recovery {
     const { model, steps } = this.#context;
     const refusal = this.refusal ?? this.#findRefusal();
     if (refusal !== undefined) return { obstacle: refusal, isFinal: true };
-    const calm = (this.#calm = new CalmGraph(model, this.#calmSteps, index));
+    const calm = new CalmGraph(model, this.#calmSteps, index);
     try {
       if (this.#numbers === undefined) yield* this.#calmSteps.listInitialStates();
       const numbers = (this.#numbers ??= yield* findTerms(this.#context, this.#guides.graph));
       const limits = new RecoveryLimits(this.#context, this.#inner.graph, numbers, calm);
-      return yield* this.#proveCase({ index, table, calm, numbers, limits });
+      const runs = new RecoveryRuns(calm, this.#guides, numbers.terms, limits.evidence);
+      this.#case = { index, table, calm, numbers, limits, runs };
+      return yield* this.#proveCase(this.#case);
     } catch (error) {
       discardArrays();
       if (steps.hidden.refusal !== undefined) {
@@ -201,7 +175,7 @@ export class Recovery {
       if (!(error instanceof SpecError) || error instanceof EngineDifference) throw error;
       return { obstacle: text.describeError(error.message), isFinal: true };
     } finally {
-      this.#calm = this.#walk = undefined;
+      this.#case = this.#walk = undefined;
       this.#tasks = [];
     }
   }
@@ -216,20 +190,21 @@ export class Recovery {
 
   *#proveCase(one: Case): Generator<void, Outcome> {
     const first = yield* this.#postponeRequests(one);
-    if (first.obstacle !== undefined) return yield* this.#explain(one, first.obstacle);
+    if (first.obstacle !== undefined) return yield* one.runs.explain(first.obstacle);
     const hasLaterSteps = first.goal.laterActions.size > 0;
     if (first.counter.log.raisers.size === 0 && !hasLaterSteps)
       return { obstacle: text.NOTHING_RISES, isFinal: true };
     const obstacle = yield* findLimit(one, first);
     if (obstacle !== undefined)
-      return { ...(yield* this.#explain(one, new Obstacle(obstacle))), obstacle, isFinal: true };
+      return { ...(yield* one.runs.explain(new Obstacle(obstacle))), obstacle };
     return hasLaterSteps ? yield* this.#followLaterSteps(one, first) : buildProof(first);
   }
 
   /** Returns a proof with the later steps, or a sign that they do harm, or else the `first` proof without them. */
   *#followLaterSteps(one: Case, first: Attempt): Generator<void, Outcome> {
     const top = Math.max(...first.counter.log.highest);
-    const { starts, isEndless } = yield* this.#takeLaterRuns(one);
+    const laterRuns = yield* one.runs.takeLaterRuns();
+    const { isEndless } = laterRuns;
     const maxStates = isEndless ? MAX_STATES_IF_ENDLESS : MAX_STATES_ABOVE_RECOVERY;
     const { postponed } = first.goal.scope;
     // Only the recovery after one request shows that it is the requests that take the terms, and not a livelock.
@@ -249,18 +224,15 @@ export class Recovery {
     const maxRise = top - first.highestWithin + 1;
     if (rise > maxRise) {
       const obstacle = new Obstacle(text.describeLateRise(rise), second!.obstacle!.origin);
-      return yield* this.#explain(one, obstacle, maxRise);
+      return yield* one.runs.explain(obstacle, maxRise);
     }
     // The later steps are left out of the proof, but a real run in which they do harm still counts.
-    const origin = second?.obstacle?.origin;
-    if (origin !== undefined) starts.push(...(yield* this.#findStems(one, origin)));
-    const finding = yield* this.#createRisingRuns(one, Math.max(top, maxRise)).search(
-      starts,
-      false,
+    const harm = yield* one.runs.findLaterHarm(
+      laterRuns,
+      second?.obstacle?.origin,
+      Math.max(top, maxRise),
     );
-    if (finding === undefined) return buildProof(first);
-    const reason = finding.rising ? text.describeRisingRun(finding.rising) : text.STUCK_LATER;
-    return { obstacle: reason, isFinal: true, finding };
+    return harm ?? buildProof(first);
   }
 
   /** Says how far the term has risen after a single later step, if that has exhausted it. Otherwise it returns 0. */
@@ -361,79 +333,5 @@ export class Recovery {
       laterActions: new Set<number>(),
     };
     return { index, kind, isRaised, isMet, scope, ...notes };
-  }
-
-  /** Takes random runs with later steps. Returns the ends of those that recover worst. */
-  *#takeLaterRuns({
-    calm,
-    numbers,
-  }: Case): Generator<void, { starts: Position[]; isEndless: boolean }> {
-    calm.scope = FULL_SCOPE;
-    const random = new RandomCalmRuns(calm, STEM_SEED);
-    const ends: { end: Position; failedWaits: number }[] = [];
-    for (let i = 0; i < LATER_RUNS; i++) {
-      const start = yield* random.takeFaults(this.#context.real.initials, MAX_RANDOM_STEM_STEPS);
-      const end = yield* random.goOnCalmly(yield* random.goOnCalmly(start));
-      ends.push({ end, failedWaits: yield* random.countFailedWaits(end) });
-    }
-    const countLaterRises = (end: Position): number => {
-      const positions = listPositions(end);
-      const recovered = positions.findIndex(({ hasCrossed, owes }) => hasCrossed && !owes);
-      const later = recovered < 0 ? [] : positions.slice(recovered);
-      return new Set(later.map((at) => readHighest(numbers.terms, calm.decode(at)))).size - 1;
-    };
-    ends.sort((a, b) => b.failedWaits - a.failedWaits);
-    return {
-      starts: ends.slice(0, SEARCHED_LATER_RUNS).map(({ end }) => end),
-      isEndless: ends.some(({ end }) => countLaterRises(end) >= ENDLESS_RISES),
-    };
-  }
-
-  /** A real run says more than the merged one, and it may be a violation. */
-  *#explain(
-    one: Case,
-    { message, origin }: Obstacle,
-    maxLateRise?: number,
-  ): Generator<void, RecoveryFailure> {
-    const { calm } = one;
-    const { initials } = this.#context.real;
-    const rising = this.#createRisingRuns(one, maxLateRise);
-    const stems = origin === undefined ? [] : yield* this.#findStems(one, origin);
-    const starts = [calm.start([initials[0]]), ...stems];
-    // No real run may follow the merged one, although other faults do lead to a livelock.
-    const random = new RandomCalmRuns(calm, STEM_SEED);
-    for (let i = 0; i < RANDOM_STEMS; i++)
-      starts.push(yield* random.takeFaults(initials, MAX_RANDOM_STEM_STEPS));
-    const finding = yield* rising.search(starts);
-    const { limit } = rising;
-    const obstacle = limit
-      ? text.describeLimit(limit)
-      : finding?.rising
-        ? text.describeRisingRun(finding.rising)
-        : message;
-    return { obstacle, isFinal: finding !== undefined || limit !== undefined, finding };
-  }
-
-  #createRisingRuns({ calm, numbers, limits }: Case, maxLateRise?: number): RisingRuns {
-    calm.scope = FULL_SCOPE;
-    const rising = new RisingRuns(calm, numbers.terms, { evidence: limits.evidence, maxLateRise });
-    this.#tasks = [rising];
-    return rising;
-  }
-
-  /** Returns real runs to the merged state from which the way to an entry crosses the bound. */
-  *#findStems({ calm }: Case, entry: Entry): Generator<void, Position[]> {
-    const { graph } = this.#guides;
-    const wanted = graph.table.find(listEntries(entry)[0].source);
-    const guide = yield* this.#guides.start([wanted], HASTY_WEIGHT);
-    const stems: Position[] = [];
-    let visits = 0;
-    for (let state = 0; state < MAX_STATES_FOR_STEMS && stems.length < MAX_STEMS; state++) {
-      if (!(yield* guide.reach(state))) break;
-      // The first real states of a merged one have nearly the same messages, so later ones are skipped.
-      if (graph.findState(guide.table.copy(state)) === wanted && ++visits === 2 ** stems.length)
-        stems.push(calm.start(guide.buildRun(state)));
-    }
-    return stems;
   }
 }

@@ -106,6 +106,20 @@ describe("lower bounds", () => {
     expect(replay(result.violations[0], broken).confirmed).toBe(true);
   });
 
+  test("say so if not even a low one was finished", () => {
+    const early = COUNTERS.map((name) => [
+      name,
+      fault(
+        (s) => s[name] < 7,
+        (s) => s[name]++,
+      ),
+    ]);
+    const { result } = search(buildLarge({ ...CORRECT, ...Object.fromEntries(early) }), 1_000_000);
+    expect(resultText(result)).toContain(
+      "even the check with faults only through term 0 was not finished",
+    );
+  });
+
   test("leave no trace in a verified result", () => {
     const { merged, result } = search(buildLarge(CORRECT, {}, 1), Number.POSITIVE_INFINITY);
     expect(merged.early!.lowerBounds.work).toBeGreaterThan(0);
@@ -128,6 +142,7 @@ describe("an early rising run", () => {
     const { result } = search(broken, 300_000, false);
     expect(result.merged!.isFinished).toBe(false);
     expect(replay(result.risingRun!, broken).confirmed).toBe(true);
+    expect(resultText(result)).toMatch(/stopped +served may have the livelock above/);
   });
 
   test("does not keep a design that needs many rounds from its proof", () => {
