@@ -5,7 +5,8 @@
 //
 //     log grows -> ballot rises -> log grows -> ballot rises        with no fault, and the goal owed all the while
 //
-// A number that can follow this pattern is a *budget*. A real run must take it further than the proof does.
+// A number that can follow this pattern is a *budget*. A real run must take it further than the proof does. The same
+// pattern finds the actions that such rounds repeat, and the numbers that their retries count up.
 import type { NumberField } from "../../model/state/numbers.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { StateTable } from "../real/state-table.ts";
@@ -14,27 +15,39 @@ import type { InnerNumbers } from "./rise-counter.ts";
 import type { StepGraph } from "./step-graph.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
-/** For each part of the pattern, a state has one word, with a bit for each number that may have got so far. */
+/** For each part of the pattern, a state has one word, with a bit for each candidate that may have got so far. */
 const PARTS = 4;
-const MAX_NUMBERS_OF_COUNTER = 32;
+const UNFAIR = -1;
+const MAX_CANDIDATES_OF_COUNTER = 32;
 
 /** A number that moves in one direction. A countdown is read as its negative, so that it rises too. */
 export interface Budget {
   readonly field: NumberField;
   readonly direction: 1 | -1;
+  /** Whether a step that raises a term may be what moves it, as with a count of tries or a backoff. */
+  readonly includesRetries: boolean;
   /** Its furthest value in the runs of the proof, times the direction. */
   furthest: number;
 }
 
+/** What the failed rounds of a proof may repeat. */
+export interface RoundPatterns {
+  readonly budgets: readonly Budget[];
+  readonly actions: readonly number[];
+}
+
+/** A number, or the index of an action. */
+type Candidate = Budget | number;
+
 type Columns = InnerNumbers["columns"];
 
-/** Returns counters for all numbers but the terms, and those that a step sets back to their first value. */
+/** Returns counters for all actions and numbers, but not the terms, nor a number that a step sets back to its first value. */
 export function* createBudgetCounters(
   context: StageContext,
   graph: StepGraph,
   { columns, terms }: InnerNumbers,
 ): Generator<void, BudgetCounter[]> {
-  const budgets: Budget[] = [];
+  const candidates: Candidate[] = context.model.actions.map(({ index }) => index);
   for (const [field, values] of columns) {
     if (terms.includes(field)) continue;
     const directions = new Set<1 | -1>([1, -1]);
@@ -53,33 +66,52 @@ export function* createBudgetCounters(
         )
           directions.delete(values[state] > values[0] ? 1 : -1);
     }
+    const furthest = Number.NEGATIVE_INFINITY;
     for (const direction of directions)
-      budgets.push({ field, direction, furthest: Number.NEGATIVE_INFINITY });
+      candidates.push({ field, direction, includesRetries: false, furthest });
+    if (directions.has(1))
+      candidates.push({ field, direction: 1, includesRetries: true, furthest });
   }
-  return Array.from(
-    { length: Math.ceil(budgets.length / MAX_NUMBERS_OF_COUNTER) },
-    (_, i) =>
-      new BudgetCounter(
-        context,
-        terms,
-        budgets.slice(i * MAX_NUMBERS_OF_COUNTER, (i + 1) * MAX_NUMBERS_OF_COUNTER),
-      ),
-  );
+  const counters: BudgetCounter[] = [];
+  for (let first = 0; first < candidates.length; first += MAX_CANDIDATES_OF_COUNTER)
+    counters.push(
+      new BudgetCounter(context, terms, candidates.slice(first, first + MAX_CANDIDATES_OF_COUNTER)),
+    );
+  return counters;
 }
+
+export const listRoundPatterns = (counters: readonly BudgetCounter[]): RoundPatterns => {
+  const found = counters.flatMap((counter) => counter.listFound());
+  return {
+    budgets: found.filter((one) => typeof one !== "number"),
+    actions: found.filter((one) => typeof one === "number"),
+  };
+};
 
 export class BudgetCounter {
   readonly #context: StageContext;
   readonly #terms: readonly NumberField[];
-  readonly #candidates: readonly Budget[];
+  readonly #candidates: readonly Candidate[];
+  /** The bit of each action, and those of the numbers that a retry may move. */
+  readonly #actionBits: readonly number[];
+  readonly #retryBits: number;
   /** The states from which a step leaves its graph, and how far the patterns have got in them. */
   readonly #sources: StateTable;
   readonly #kept: number[] = [];
   #complete = 0;
 
-  constructor(context: StageContext, terms: readonly NumberField[], candidates: readonly Budget[]) {
+  constructor(
+    context: StageContext,
+    terms: readonly NumberField[],
+    candidates: readonly Candidate[],
+  ) {
     this.#context = context;
     this.#terms = terms;
     this.#candidates = candidates;
+    const toBits = (isMember: (one: Candidate) => boolean) =>
+      candidates.reduce<number>((bits, one, i) => (isMember(one) ? bits | (1 << i) : bits), 0);
+    this.#actionBits = context.model.actions.map(({ index }) => toBits((one) => one === index));
+    this.#retryBits = toBits((one) => typeof one !== "number" && one.includesRetries);
     this.#sources = new StateTable(context.steps.stateWords);
   }
 
@@ -87,7 +119,7 @@ export class BudgetCounter {
     return this.#sources.bytes + 8 * this.#kept.length;
   }
 
-  listBudgets(): Budget[] {
+  listFound(): Candidate[] {
     return this.#candidates.filter((_, i) => (this.#complete & (1 << i)) !== 0);
   }
 
@@ -112,7 +144,15 @@ export class BudgetCounter {
       const decoded = steps.decode(source);
       const before = this.#createRow((field) => field.readHighest(decoded));
       const isFair = kinds.get(instance.action, instance.step.args).constraints !== 0n;
-      this.#step(this.#kept, this.#sources.find(source), parts, state, before, rows[state], isFair);
+      this.#step(
+        this.#kept,
+        this.#sources.find(source),
+        parts,
+        state,
+        before,
+        rows[state],
+        isFair ? instance.action : UNFAIR,
+      );
       yield;
     }
     yield* this.#spread(graph, rows, stage.findOwing(), parts);
@@ -126,14 +166,17 @@ export class BudgetCounter {
       const key = row.join();
       if (merged.isWithinBounds(state))
         for (const [i, one] of this.#candidates.entries())
-          if (Number.isFinite(row[i])) one.furthest = Math.max(one.furthest, row[i]);
+          if (typeof one !== "number" && Number.isFinite(row[i]))
+            one.furthest = Math.max(one.furthest, row[i]);
       return known.get(key) ?? known.set(key, row).get(key)!;
     });
   }
 
   #createRow(read: (field: NumberField) => number): number[] {
     return [
-      ...this.#candidates.map(({ field, direction }) => direction * read(field)),
+      ...this.#candidates.map((one) =>
+        typeof one === "number" ? 0 : one.direction * read(one.field),
+      ),
       ...this.#terms.map(read),
     ];
   }
@@ -158,7 +201,7 @@ export class BudgetCounter {
         isSource ||= target === CUT;
         if (target === CUT || target === state || owes[target] === 0) continue;
         // Within the bound a timeout may be early, and then is a fault.
-        const { type, constraints } = graph.getMove(edge);
+        const { type, constraints, instance } = graph.getMove(edge);
         if (type !== "ordinary") continue;
         const hasGrown = this.#step(
           parts,
@@ -167,7 +210,7 @@ export class BudgetCounter {
           target,
           rows[state],
           rows[target],
-          constraints.length > 0,
+          constraints.length > 0 ? instance.action : UNFAIR,
         );
         if (hasGrown && isOpen[target] === 0) open.push(target);
         if (hasGrown) isOpen[target] = 1;
@@ -186,7 +229,7 @@ export class BudgetCounter {
     target: number,
     before: readonly number[],
     after: readonly number[],
-    isFair: boolean,
+    fairAction: number,
   ): boolean {
     const count = this.#candidates.length;
     let [used, kept, endsRound] = [0, -1, 0];
@@ -195,8 +238,9 @@ export class BudgetCounter {
       else if (after[i] < before[i]) kept &= ~(1 << i);
       else if (after[i] > before[i] && Number.isFinite(before[i] + after[i])) used |= 1 << i;
     }
-    // What a retry itself uses up has its own evidence, which also accepts a backoff that stops growing.
-    if (isFair) used &= ~endsRound;
+    // What a retry itself moves is no budget, because a backoff may rightly stop growing.
+    if (fairAction !== UNFAIR)
+      used = (used & (this.#retryBits | ~endsRound)) | this.#actionBits[fairAction];
     let [reached, added] = [-1, 0];
     for (let i = 0; i < PARTS; i++) {
       const own = source < 0 ? 0 : from[PARTS * source + i] & kept;

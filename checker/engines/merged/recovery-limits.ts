@@ -2,8 +2,9 @@
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
+import { findRoundLimit } from "../real/round-steps.ts";
 import type { RiseLog } from "../real/terms.ts";
-import type { Budget } from "./budget-counter.ts";
+import type { RoundPatterns } from "./budget-counter.ts";
 import type { StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
@@ -27,18 +28,29 @@ export class RecoveryLimits {
   }
 
   /** Returns why the runs of a proof give no pass, or undefined if there is evidence that their retries can go on. */
-  *findObstacle(log: RiseLog, budgets: readonly Budget[]): Generator<void, string | undefined> {
+  *findObstacle(
+    log: RiseLog,
+    { budgets, actions }: RoundPatterns,
+  ): Generator<void, string | undefined> {
     const clock = yield* findStoppedClock(this.#context, this.#inner, this.#numbers);
     if (clock !== undefined) return text.describeStoppedClock(clock);
     const limit = yield* this.evidence.findLimit(log);
     if (limit !== undefined) return text.describeLimit(limit);
-    for (const { field, direction, furthest } of budgets) {
+    for (const { field, direction, furthest } of budgets.filter((one) => !one.includesRetries)) {
       const rising = {
         ...field,
         readHighest: (state: PlainState) => direction * field.readHighest(state),
       };
       const end = yield* new RetryEvidence(this.#calm, [rising]).requireValue(rising, furthest);
       if (end !== undefined) return text.describeBudget({ ...end, end: direction * end.end });
+    }
+    const growing = [
+      ...log.fields.map((field) => ({ field, furthest: log.getHighest(field) })),
+      ...budgets.filter((one) => one.includesRetries),
+    ];
+    for (const { field, furthest } of actions.length > 0 ? growing : []) {
+      const end = yield* findRoundLimit(this.#calm, actions, field, furthest);
+      if (end !== undefined) return text.describeRoundLimit(end);
     }
     const hasRetries = log.fields.some((field) => log.listRetries(field).length > 0);
     const other = hasRetries ? undefined : yield* this.#findOtherLimit();

@@ -101,6 +101,9 @@ export const describeLimit = (limit: NumberLimit): string =>
 export const describeBudget = (limit: NumberLimit): string =>
   `the rounds that fail may use up ${limit.field.name}: ${limit.action ?? "a step"} stops changing it at ${limit.end}${describeGuard(limit)}. Such a limit would also end a livelock. Remove it, and leave room in the type. ${IF_IT_GIVES_UP}`;
 
+export const describeRoundLimit = (limit: NumberLimit): string =>
+  `the rounds that fail repeat ${limit.action}, which stops once ${limit.field.name} is above ${limit.end}${describeGuard(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, and leave room in the types. ${IF_IT_GIVES_UP}`;
+
 export const describeStoppedClock = ({ action, number, value }: StoppedClock): string =>
   `${action} stops for good at ${number} = ${value}. No deadline passes after that, which would also end a livelock. To check liveness, replace that clock by actions with role: "timeout", or by timers`;
 

@@ -34,7 +34,7 @@ import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
 import { CalmGraph, type CalmScope, createCalmSteps } from "../real/calm-graph.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { findStrongTimeout, StepKinds } from "../real/step-kinds.ts";
-import { type BudgetCounter, createBudgetCounters } from "./budget-counter.ts";
+import { type BudgetCounter, createBudgetCounters, listRoundPatterns } from "./budget-counter.ts";
 import type { Guides } from "./guided-search.ts";
 import type { LivenessProver } from "./liveness-prover.ts";
 import type { MergedSteps } from "./merged-steps.ts";
@@ -83,10 +83,7 @@ const findLimit = (
   { limits }: Case,
   { counter, budgets }: Attempt,
 ): Generator<void, string | undefined> =>
-  limits.findObstacle(
-    counter.log,
-    budgets.flatMap((one) => one.listBudgets()),
-  );
+  limits.findObstacle(counter.log, listRoundPatterns(budgets));
 
 const buildProof = ({ goal, counter: { log }, walk }: Attempt): RecoveryProof => ({
   highest: Object.fromEntries(log.fields.map(({ name }, i) => [name, log.highest[i]])),

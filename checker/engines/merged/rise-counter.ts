@@ -3,6 +3,7 @@
 //
 // The counts follow the edges. If `stand(a)` has fired twice on some way to a state of the first graph, and is the
 // entry of a stage from there, it has fired three times in all states that this entry leads to.
+
 import type { Model } from "../../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import { CUT } from "../../search/state-graph.ts";
@@ -11,6 +12,7 @@ import { identifyProcess, type Raiser, RiseLog, selectBounded } from "../real/te
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedInstance } from "./merged-steps.ts";
 import type { Stage, StageContext } from "./recovery-stage.ts";
+import { listSizeFields } from "./size-fields.ts";
 import type { StepGraph } from "./step-graph.ts";
 
 const STATES_BETWEEN_PAUSES = 64;
@@ -26,7 +28,7 @@ export function* measureNumbers(
   { steps }: StageContext,
   { table }: MergedGraph,
 ): Generator<void, InnerNumbers["columns"]> {
-  const fields = listNumberFields(steps.variables);
+  const fields = [...listNumberFields(steps.variables), ...listSizeFields(steps.variables)];
   const columns = fields.map(() => new Float64Array(table.count));
   for (let state = 0; fields.length > 0 && state < table.count; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0) yield;
@@ -54,7 +56,7 @@ export function* findTerms(
   const { model, steps } = context;
   const { table } = graph;
   const columns = yield* measureNumbers(context, graph);
-  const rising = [...columns.keys()].filter(
+  const rising = listNumberFields(steps.variables).filter(
     (field) =>
       findHighest(columns.get(field)!, (state) => !graph.isWithinBounds(state)) >
       findHighest(columns.get(field)!, (state) => graph.isWithinBounds(state)),

@@ -48,6 +48,9 @@ export interface NumberLimit {
   readonly isOnOtherState?: true;
 }
 
+export const quoteGuard = ({ condition, text }: ReturnType<typeof describeCondition>): string =>
+  `${condition === undefined ? "" : `${condition}: `}\`${text}\``;
+
 const unionOf = (raisers: readonly Raiser[], side: "from" | "to"): Set<number> =>
   new Set(raisers.flatMap((raiser) => [...raiser[side]]));
 
@@ -179,7 +182,11 @@ export class RetryEvidence {
     const listStarts = () =>
       unionOf([...log.select(field, action), ...this.#walks.seen.select(field, action)], "from");
     const top = Math.min(log.getHighest(field), field.end - MAX_PERIOD);
-    for (const gap of [...listStarts()].map((value) => value + 1).filter((one) => one <= top)) {
+    // The first values are often special, so a gap must come after two in a row.
+    const known = listStarts();
+    for (const gap of [...known]
+      .map((value) => value + 1)
+      .filter((one) => one <= top && known.has(one - 2))) {
       const key = `${action} ${field.name} gap ${gap}`;
       for (
         let i = 0;
@@ -231,7 +238,6 @@ export class RetryEvidence {
       .map((one) => [one, listFailures(one)] as const)
       .sort((a, b) => b[1].length - a[1].length);
     if (failures.length === 0) return limit;
-    const { condition: name, text } = describeCondition(condition);
     const reads = failures.flatMap((state) =>
       listGuardReads(model, action, last.step.args, condition, state),
     );
@@ -240,7 +246,7 @@ export class RetryEvidence {
     );
     return {
       ...limit,
-      guard: `${name === undefined ? "" : `${name}: `}\`${text}\``,
+      guard: quoteGuard(describeCondition(condition)),
       ...(!readsTerm && { isOnOtherState: true }),
     };
   }

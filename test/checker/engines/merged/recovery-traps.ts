@@ -11,6 +11,7 @@ import {
   oneOf,
   optional,
   range,
+  setOf,
   union,
 } from "../../../../specs/language/index.ts";
 import { ASK, always, buildDesign, type Design, NOISE, step } from "./liveness-traps.ts";
@@ -553,6 +554,37 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
     (s) => s.log.length < 5,
     (s) => s.log.push(true),
   ),
+  "a set that the acceptor fills does not end a duel": limitAcceptor(
+    { state: { seen: setOf(range(0, 12)) }, init: { seen: [] } },
+    (s) => s.seen.size < 5,
+    (s) => s.seen.add(s.term),
+  ),
+  "a map that the acceptor fills does not end a duel": limitAcceptor(
+    { state: { seen: mapOf(range(0, 12), boolean) }, init: { seen: false } },
+    (s) => range(0, 12).count((term) => s.seen[term]) < 5,
+    (s) => (s.seen[s.term] = true),
+  ),
+  "a limit does not end a duel if a fault gets past it": limitAcceptor(
+    {},
+    (s) => s.term < 5,
+    always,
+  ),
+  "a limit does not end a duel if a restart resets it": (isBroken) => ({
+    parts: () => ({
+      state: { tries: range(0, 12) },
+      init: { tries: 0 },
+      actions: {
+        outbid: isBroken
+          ? step(
+              (s) => s.tries < 3,
+              (s) => [nextTerm(s), s.tries++],
+            )
+          : timeout(isOpen, (s) => [nextTerm(s), s.tries++]),
+        restart: fault(always, (s) => (s.tries = 0)),
+        finish: step((s) => s.tries >= 3, finish),
+      },
+    }),
+  }),
   "a countdown of the acceptor does not end a duel": limitAcceptor(
     { state: { left: range(-12, 5) }, init: { left: 5 } },
     (s) => s.left > 0,

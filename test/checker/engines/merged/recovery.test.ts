@@ -349,6 +349,10 @@ describe("a recovery that is not proved", () => {
     ["a countdown does not end a duel", /no step without a fault raises a number/],
     ["a stopped clock does not end a duel", /tick stops for good at now = 4/],
     [
+      "a limit does not end a duel if a fault gets past it",
+      /repeat promise, which stops once term is above 4/,
+    ],
+    [
       "a log that the acceptor fills does not end a duel",
       /use up log\.length: promise stops changing it at 5/,
     ],

@@ -1,0 +1,34 @@
+// The sizes of sets and maps of numbers, such as the ballots that an acceptor has seen. Like the length of a list,
+// such a size may be what a guard limits.
+import { memoizeByObject } from "../../model/schema/memoize.ts";
+import type { Schema, Untyped } from "../../model/schema/schema.ts";
+import type { Variables } from "../../model/schema/variables.ts";
+import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+
+/** A shorter range may number the nodes, of which a set rightly holds no more than all. */
+const MIN_VALUES = 8;
+
+const isLongRange = (schema: Schema | undefined): boolean =>
+  schema?.kind === "range" && schema.values.length >= MIN_VALUES;
+
+const isSetOfNumbers = ({ schema }: StateLeaf): boolean =>
+  schema.kind === "set" && isLongRange(schema.of);
+const isEntry = ({ schema, keys }: StateLeaf): boolean =>
+  (schema.kind === "boolean" || schema.kind === "optional") &&
+  keys.some(([domain]) => isLongRange(domain));
+
+export const listSizeFields = memoizeByObject((variables: Variables): readonly NumberField[] => {
+  const groups = new Map<string, StateLeaf[]>();
+  for (const leaf of listLeaves(variables).filter((one) => isSetOfNumbers(one) || isEntry(one)))
+    groups.set(leaf.group, [...(groups.get(leaf.group) ?? []), leaf]);
+  return Array.from(groups, ([group, leaves]) => {
+    const readAll = (state: PlainState): Untyped[] => leaves.map(({ read }) => read(state));
+    const readHighest = isSetOfNumbers(leaves[0])
+      ? (state: PlainState) => Math.max(...readAll(state).map(({ size }) => size))
+      : (state: PlainState) => readAll(state).filter((value) => (value ?? false) !== false).length;
+    const name = `${group.replace(/\[\]$/, "")}.size`;
+    return { name, schema: leaves[0].schema, end: Number.POSITIVE_INFINITY, readHighest };
+  });
+});
