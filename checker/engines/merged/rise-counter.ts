@@ -214,7 +214,7 @@ export class RiseCounter {
     const { action, step, number } = instance;
     const process = (this.#processes[number] ??= identifyProcess(this.#model, action, step.args));
     const isFair = this.#context.kinds.get(action, step.args).constraints !== 0n;
-    return this.log.addRise({ action, process, isFair }, field, from, to);
+    return this.log.addRise({ action, args: step.args, process, isFair }, field, from, to);
   }
 }
 

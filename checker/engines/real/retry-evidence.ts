@@ -71,7 +71,7 @@ export class RetryEvidence {
 
   /** Returns a limit that the runs of a log may have met. It must be about the same numbers. */
   *findLimit(log: RiseLog): Generator<void, NumberLimit | undefined> {
-    for (const raiser of log.fields.flatMap((field) => log.select(field))) {
+    for (const raiser of log.fields.flatMap((field) => log.listSources(field))) {
       const limit = yield* this.#requireHeight(log, raiser);
       if (limit !== undefined) return limit;
     }
@@ -83,7 +83,7 @@ export class RetryEvidence {
       }
       const limit = yield* this.requireCounts(log, field, true);
       if (limit !== undefined) return limit;
-      for (const raiser of log.select(field).filter(hasSeveralResults)) {
+      for (const raiser of log.listSources(field).filter(hasSeveralResults)) {
         const gap = yield* this.#rejectGap(log, raiser);
         if (gap !== undefined) return gap;
       }
@@ -107,8 +107,11 @@ export class RetryEvidence {
       }));
     this.#walks.logRun(log, steps);
     // Faults may have taken this run to the limit, without any step of the action that it stops.
-    for (const raiser of seen.raisers.values())
-      if (raiser.isFair) for (const value of raiser.to) log.getRaiser(raiser).to.add(value);
+    for (const raiser of [...seen.raisers.values()].filter(({ isFair }) => isFair)) {
+      const own = log.getRaiser(raiser);
+      own.createsValues ||= raiser.createsValues;
+      for (const value of raiser.to) own.to.add(value);
+    }
     return yield* this.findLimit(log);
   }
 

@@ -82,6 +82,8 @@ export class RetryWalks {
     const odds = 1 << this.#random.below(4);
     // An action that each process takes only once must be saved until the term is high.
     const savesAction = aim.height !== undefined && start.rises.size === 0 && this.#isOneIn(2);
+    // Nothing may rise once the goal is met, but another design needs a leader before it can lose one.
+    const avoidsGoal = this.#isOneIn(2);
     let [at, lastRise] = [start, 0];
     while (states.length < Math.min(MAX_STEPS, lastRise + MAX_STEPS_WITHOUT_RISE)) {
       states.push(at.state);
@@ -92,7 +94,14 @@ export class RetryWalks {
         ({ action, target }) => target !== CUT && !(isLow && action === aim.raiser?.action),
       );
       if (possible.length === 0) break;
-      const step = this.#pickStep(this.#selectUseful(possible, at, aim), aim, odds);
+      const open = possible.filter(
+        ({ target }) => avoidsGoal && !this.#graph.moveTo(undefined, target).isMet,
+      );
+      const step = this.#pickStep(
+        this.#selectUseful(open.length > 0 ? open : possible, at, aim),
+        aim,
+        odds,
+      );
       if (this.#read(step.target, aim.field) > this.#read(at.state, aim.field))
         lastRise = states.length;
       at = ends.get(step)!;
@@ -101,10 +110,12 @@ export class RetryWalks {
     return states;
   }
 
-  /** Returns the most rises of the wanted raiser, or else the highest value up to the wanted one. */
+  /** Returns the most rises of the wanted raiser, or else how near it and all others have come to the wanted value. */
   measureProgress({ field, raiser, height }: WalkAim): number {
     if (height === undefined) return raiser ? this.seen.getRaiser(raiser).times : 0;
-    return Math.min(height, Math.max(...(this.#starts.get(field)?.keys() ?? [])));
+    const own = raiser ? [...this.seen.getRaiser(raiser).to] : [];
+    const reached = [...(this.#starts.get(field)?.keys() ?? [])];
+    return Math.min(height, Math.max(...reached)) + Math.min(height, Math.max(0, ...own));
   }
 
   /** Records the steps of a run in a log. */
@@ -152,10 +163,13 @@ export class RetryWalks {
 
   /** Most walks start as near to their aim as any has come. That may be a dead end, so others start lower. */
   #pickStart({ field, raiser, height }: WalkAim): WalkEnd {
-    const owner = height === undefined && raiser ? this.seen.getRaiser(raiser) : field;
+    // The highest terms may all come from runs in which the wanted process has stopped.
+    const isOwn = raiser && (height === undefined || this.#isOneIn(2));
+    const owner = isOwn ? this.seen.getRaiser(raiser) : field;
     const starts = this.#starts.get(owner) ?? new Map<number, WalkEnd[]>();
     const levels = [...starts.keys()].sort((a, b) => b - a);
-    let at = Math.max(0, levels.filter((level) => level >= (height ?? Infinity)).length - 1);
+    const wanted = isOwn ? Infinity : (height ?? Infinity);
+    let at = Math.max(0, levels.filter((level) => level >= wanted).length - 1);
     while (this.#isOneIn(2)) at++;
     if (at < levels.length && !this.#isOneIn(8)) return this.#pick(starts.get(levels[at])!);
     const initial = this.#graph.start([this.#pick(this.#graph.real.initials)]);
@@ -193,9 +207,9 @@ export class RetryWalks {
   }
 
   #addRise(log: RiseLog, step: CalmStep, field: NumberField, from: number, to: number): Raiser[] {
-    const { action, constraints } = step;
+    const { action, args, constraints } = step;
     return log.addRise(
-      { action, process: this.#getProcess(step), isFair: constraints !== 0n },
+      { action, args, process: this.#getProcess(step), isFair: constraints !== 0n },
       field,
       from,
       to,

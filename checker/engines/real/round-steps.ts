@@ -17,8 +17,8 @@ import { isPathTo } from "./terms.ts";
 
 const MAX_WALKS_WITHOUT_PROGRESS = 200;
 /** An action counts as blind to the number after this many steps, or walks, in which it has not read it. */
-const MAX_BLIND_STEPS = 20;
-const MAX_BLIND_WALKS = 10;
+const MAX_BLIND_STEPS = 10;
+const MAX_BLIND_WALKS = 60;
 
 /** What the walks know about one action. */
 interface Reader {
@@ -49,7 +49,9 @@ export function* findRoundLimit(
     open.length > 0 && left > 0;
     count++, left--
   ) {
-    for (const state of yield* walks.walk({ field, height: value })) {
+    // An action that a limit stops shows only among low values that it reads the number at all.
+    const isLow = count % 2 === 1 && open.some(({ highest }) => !Number.isFinite(highest));
+    for (const state of yield* walks.walk({ field, height: isLow ? 0 : value })) {
       if (examined.has(state)) continue;
       examined.add(state);
       const available = field.readHighest(graph.decode({ state }));

@@ -59,9 +59,12 @@ export interface Raiser {
   /** Whether it may take two steps without a fault between them. */
   repeats: boolean;
   isFair: boolean;
+  /** False if it only ever takes over a number from a message. */
+  createsValues: boolean;
 }
 
 export interface RisingStep {
+  readonly args: Arguments;
   readonly action: number;
   readonly process: string;
   readonly isFair: boolean;
@@ -88,7 +91,7 @@ export class RiseLog {
   getRaiser({ action, process, field }: Pick<Raiser, "action" | "process" | "field">): Raiser {
     const key = `${action} ${field.name} ${process}`;
     if (!this.raisers.has(key)) {
-      const empty = { times: 0, repeats: false, isFair: false };
+      const empty = { times: 0, repeats: false, isFair: false, createsValues: false };
       this.raisers.set(key, {
         key,
         action,
@@ -105,12 +108,16 @@ export class RiseLog {
   /** Records a rise. Several steps may use up one budget, so a fair one counts for three raisers, its own first. */
   addRise(step: RisingStep, field: NumberField, from: number, to: number): Raiser[] {
     const { action, process, isFair } = step;
+    const isAdopted = Object.values(step.args).some(
+      (one) => typeof one === "object" && Object.values(one ?? {}).includes(to),
+    );
     const owners = [{ action, process }, { action, process: undefined }, ANY_STEP];
     return owners.slice(0, isFair ? 3 : 1).map((owner) => {
       const raiser = this.getRaiser({ ...owner, field });
       raiser.from.add(from);
       raiser.to.add(to);
       raiser.isFair ||= isFair;
+      raiser.createsValues ||= !isAdopted;
       return raiser;
     });
   }
@@ -123,8 +130,14 @@ export class RiseLog {
     );
   }
 
+  /** Leaves out a step that only takes over another's term, as it may after a crash has erased the highest one. */
+  listSources(field: NumberField): Raiser[] {
+    const all = this.select(field);
+    return all.some((one) => one.createsValues) ? all.filter((one) => one.createsValues) : all;
+  }
+
   /** Lists those that a run without faults may repeat. */
-  listRetries(field: NumberField, action?: number): Raiser[] {
-    return this.select(field, action).filter(({ isFair, repeats }) => isFair && repeats);
+  listRetries(field: NumberField): Raiser[] {
+    return this.listSources(field).filter(({ isFair, repeats }) => isFair && repeats);
   }
 }

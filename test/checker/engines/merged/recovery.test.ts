@@ -24,6 +24,7 @@ import {
   oneOf,
   range,
   spec,
+  unordered,
 } from "../../../../specs/language/index.ts";
 import { bug as keepsVote } from "../../../bench/merged/election.ts";
 import { always, type Design, step } from "./liveness-traps.ts";
@@ -184,6 +185,47 @@ describe("a proof of recovery", () => {
     const parts = () => ({ actions, state: { timer: range(0, 3) }, init: { timer: 0 } });
     const result = await check(buildTermDesign({ parts }));
     expect(result.properties.served.recovery, resultText(result)).toEqual({ highest: { term: 3 } });
+  });
+
+  test("takes a node that only adopts the term of a crashed one for no limit", async () => {
+    const election = () => {
+      const Term = range(0, 8);
+      const Node = oneOf("a", "b");
+      const net = unordered({ between: Node, messages: { Ask: { term: Term } }, atMost: 9 });
+      const stand = (s: Untyped, { n }: Untyped) => {
+        s.term[n]++;
+        if (n === "a") s.net.send({ type: "Ask", from: "a", to: "b", term: s.term.a });
+      };
+      return spec({
+        name: "adopts",
+        state: { term: mapOf(Node, Term), isDown: boolean, done: boolean, net },
+        init: { term: 0, isDown: false, done: false, net: [] },
+        actions: {
+          stand: {
+            params: { n: Node },
+            ...timeout((s, { n }) => isOpen(s) && (n === "b" || !s.isDown), stand),
+          },
+          adopt: {
+            params: { m: net.any("Ask") },
+            ...step(always, (s, { m }) => [
+              s.net.consume(m),
+              (s.term.b = Math.max(s.term.b, m.term)),
+            ]),
+          },
+          crash: fault(
+            (s) => s.term.a <= 2,
+            (s) => [(s.isDown = true), (s.term.a = 0)],
+          ),
+          finish: step((s) => s.term.b > 2, finish),
+        },
+        assumeProgress: true,
+        terminal: always,
+        liveness: { served: eventually((s: Untyped) => s.done) },
+      } as Untyped);
+    };
+    const faultsWithin = (s: Untyped) => s.term.a <= 2 && s.term.b <= 2;
+    const result = await check(instance(election, {}, { faultsWithin }));
+    expect(result.verdict, resultText(result)).toBe("verified");
   });
 
   test("takes a step that each node takes once for no limit", async () => {
