@@ -13,8 +13,10 @@ import {
   leadsTo,
   loses,
   mutant,
+  oneOf,
   optional,
   range,
+  unordered,
 } from "../../../../specs/language/index.ts";
 import {
   ASK,
@@ -248,9 +250,19 @@ describe("a full network", () => {
   test("assumeRoom on a network that drops nothing is an error", async () => {
     const { message } = await checkMerged({
       ...withGoal(eventually(always)),
-      limits: { assumeRoom: true },
+      limits: { whenFull: "error", assumeRoom: true },
     });
-    expect(message).toContain('Add whenFull: "loseNewest", or remove assumeRoom');
+    expect(message).toContain('Remove whenFull: "error", or remove assumeRoom');
+  });
+
+  test("assumeRoom alone gives the network that it gives with loseNewest", () => {
+    const options = {
+      between: oneOf("a", "b"),
+      messages: { Ping: {} },
+      atMost: 2,
+      assumeRoom: true,
+    };
+    expect(unordered(options)).toMatchObject({ whenFull: "loseNewest", assumeRoom: true });
   });
 });
 
