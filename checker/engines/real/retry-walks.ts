@@ -16,7 +16,7 @@ import { getValueKey } from "../../model/state/state-key.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
-import { identifyProcess, type Raiser, RiseLog } from "./terms.ts";
+import { identifyProcess, isInMessage, type Raiser, RiseLog } from "./terms.ts";
 
 /** A walk ends after this many steps in which no term has risen, or after `MAX_STEPS` in all. */
 const MAX_STEPS_WITHOUT_RISE = 40;
@@ -190,6 +190,8 @@ export class RetryWalks {
       if (!isCut) this.#addStart(field, after[i], end, field);
       if (step.type === "fault") continue;
       for (const raiser of this.#addRise(this.seen, step, field, before[i], after[i])) {
+        // A term that has fallen may be adopted again, which takes none of the tries that a limit counts.
+        if (raiser.createsValues && isInMessage(step.args, after[i])) continue;
         const earlier = rises.get(raiser) ?? [];
         const count = earlier.length + 1;
         rises.set(raiser, [...earlier, step.target]);

@@ -63,6 +63,12 @@ export interface Raiser {
   createsValues: boolean;
 }
 
+/** Returns whether a step has received this value, so that it can take it over without raising anything itself. */
+export const isInMessage = (args: Arguments, value: number): boolean =>
+  Object.values(args).some(
+    (one) => typeof one === "object" && Object.values(one ?? {}).includes(value),
+  );
+
 export interface RisingStep {
   readonly args: Arguments;
   readonly action: number;
@@ -108,9 +114,7 @@ export class RiseLog {
   /** Records a rise. Several steps may use up one budget, so a fair one counts for three raisers, its own first. */
   addRise(step: RisingStep, field: NumberField, from: number, to: number): Raiser[] {
     const { action, process, isFair } = step;
-    const isAdopted = Object.values(step.args).some(
-      (one) => typeof one === "object" && Object.values(one ?? {}).includes(to),
-    );
+    const isAdopted = isInMessage(step.args, to);
     const owners = [{ action, process }, { action, process: undefined }, ANY_STEP];
     return owners.slice(0, isFair ? 3 : 1).map((owner) => {
       const raiser = this.getRaiser({ ...owner, field });

@@ -125,6 +125,12 @@ test("a generated duel is not verified if a limit on another number ends it", ()
   expect(refused).toBeGreaterThanOrEqual(3);
 });
 
+test("a term that falls and is adopted again is no evidence of one more try", () => {
+  const election = addLimitedDuel(generateElection(4_712_575), 4_712_575);
+  const { verdict, message } = search(toInstance(election));
+  expect(verdict, message).toBe("incomplete");
+});
+
 const TUNINGS: Record<string, Partial<MergedTuning>> = {
   "early runs and lower bounds": { headStartWork: 0, startWork: 0 },
   "joint stages": { statesBeforeJoining: 0, minJoinedRounds: 1 },
