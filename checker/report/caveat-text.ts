@@ -1,13 +1,9 @@
 // The rows of a result that say what it assumes, and which checks were left out.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { SMALLER_INSTANCE_ADVICE } from "../check/self-checks.ts";
-import { MERGED_ENGINE_USED } from "../check/skipped-checks.ts";
 import type { Result } from "../result.ts";
+import { shortenActionLists } from "./action-lists.ts";
+import { describeSkippedChecks, isAboutSize } from "./skipped-text.ts";
 import { escapeControlCharacters, type Row } from "./text-layout.ts";
-
-const MERGED_REASON = `, because ${MERGED_ENGINE_USED}`;
-
-const isAboutSize = (message: string): boolean => message.endsWith(SMALLER_INSTANCE_ADVICE);
 
 /**
  * Whether a run also checks another correct instance of the same spec. Results are printed as they
@@ -24,30 +20,13 @@ export const hasSiblingIn = (
       (options.expect?.verdict ?? "verified") === "verified",
   );
 
-export const buildAssumptionRows = ({ assumptions = [] }: Result): Row[] =>
-  assumptions.filter((text) => !isAboutSize(text)).map((text) => ["assumes", text]);
+export const buildAssumptionRows = ({ assumptions = [], actions }: Result): Row[] =>
+  assumptions
+    .filter((text) => !isAboutSize(text))
+    .map((text) => ["assumes", shortenActionLists(text, Object.keys(actions))]);
 
-/** Checks that were skipped for the same reason share a row. */
-export const buildSkippedRows = (
-  { assumptions = [], skipped = [], engine }: Result,
-  hasSibling = false,
-): Row[] => {
-  const selfChecks = assumptions.some(isAboutSize) ? ["full audit of ids"] : [];
-  const checksByReason = new Map<string, string[]>();
-  for (const { message } of skipped) {
-    const [check] = message.split(", because ");
-    const reason = message.slice(check.length);
-    if (isAboutSize(message)) selfChecks.push("second search");
-    else checksByReason.set(reason, [...(checksByReason.get(reason) ?? []), check]);
-  }
-  // Unless the user has chosen the merged engine, it was the size that made the check merge messages.
-  const isMergedForSize = selfChecks.length > 0 && engine !== "merged";
-  const forSize = (isMergedForSize && checksByReason.get(MERGED_REASON)) || [];
-  if (isMergedForSize) checksByReason.delete(MERGED_REASON);
-  const lines = Array.from(checksByReason, ([reason, checks]) => checks.join(", ") + reason);
-  if (selfChecks.length > 0) {
-    const checks = [...forSize, `self-checks at this size (${selfChecks.join(", ")})`];
-    lines.push(checks.join(", ") + (hasSibling ? "" : SMALLER_INSTANCE_ADVICE));
-  }
-  return lines.map((line) => ["skipped", escapeControlCharacters(line)]);
+/** Returns one row for all the checks that were skipped, or none. */
+export const buildSkippedRows = (result: Result, hasSibling = false): Row[] => {
+  const line = describeSkippedChecks(result, hasSibling);
+  return line === "" ? [] : [["skipped", escapeControlCharacters(line)]];
 };

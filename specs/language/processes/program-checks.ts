@@ -42,7 +42,9 @@ const describeClearedLocals = ({ scope: { name, locals, initial, resetAt }, ends
     (local) => !Object.hasOwn(initial, local) && !Object.hasOwn(resetAt, local) && !canBeUnset(locals[local]),
   );
   if (ends || cleared.length === 0) return [];
-  return [`${name} forgets ${cleared.join(", ")} at the end of its loop; a local with a value in the process's init is kept`];
+  return [
+    `${name} resets ${cleared.join(", ")} each time its loop starts again; to keep a local's value, give it an initial value in the process's init`,
+  ];
 };
 
 /** Without `isHeldBy`, a part cannot tell apart the kinds of process that have the same id. */

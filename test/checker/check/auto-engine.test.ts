@@ -47,7 +47,7 @@ test("an instance of millions of states ends at the merged proof, and says what 
   expect(resultText(result)).not.toContain("cut off");
   expect(result.stoppedBy).toBeUndefined();
   expect(resultText(result)).toMatch(
-    /counts only the exact search.*skipped +the network's overflow.*, self-checks at this size/s,
+    /counts only the exact search.*skipped +[^\n]*the network overflow check[^\n]*, because this instance is too large/s,
   );
 });
 

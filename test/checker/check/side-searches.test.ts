@@ -30,7 +30,7 @@ test("a search that stops at the limit of states gets the merged verdict, and ke
   const result = await check(correct, { states: 300_000 });
   expect(result).toMatchObject({ verdict: "verified", engine: "compiled", states: 300_000 });
   expect(result.stoppedBy).toBeUndefined();
-  expect(resultText(result)).toMatch(/the network's overflow/);
+  expect(resultText(result)).toMatch(/the network overflow check/);
   expect(resultText(result)).toContain("The last line counts only the exact search");
 });
 

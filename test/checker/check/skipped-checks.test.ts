@@ -41,15 +41,21 @@ const counters = ({ top = 2 }: { top?: number }) => {
 
 type CheckName = SkippedCheck["check"];
 
-/** Also requires that the text and the JSON name each of the checks. */
+/** The printed line has plainer words for some parts of the messages in JSON. */
+const toPrintedWords = (part: string): string =>
+  part
+    .replace("a second search by the reference engine", "a double check of the result")
+    .replace("the coverage notes", "the unused code check")
+    .replace("the network's overflow", "the network overflow check")
+    .replace(/^deadlock is allowed: (.*)/, 'deadlockAllowed ("$1")');
+
+/** Also requires that one line of the text, and the JSON, name each of the checks. */
 const listSkipped = (result: Result): CheckName[] => {
   const { skipped = [] } = result;
-  const rows =
-    resultText(result)
-      .match(/^ +skipped .*/gm)
-      ?.join() ?? "";
+  const rows = resultText(result).match(/^ +skipped .*/gm) ?? [];
+  expect(rows.length).toBeLessThanOrEqual(1);
   for (const part of skipped.flatMap(({ message }) => message.split(", because ")))
-    expect(rows).toContain(part);
+    expect(rows[0]).toContain(toPrintedWords(part));
   expect(JSON.parse(formatResultJson(result)).skipped).toEqual(result.skipped);
   return skipped.map(({ check }) => check).sort();
 };

@@ -14,18 +14,17 @@ export const large = instance(dials, { count: 7 }, { deadlockAllowed: "it may re
 export const small = instance(dials, { count: 1 });
 export const two = instance(dials, { count: 2 });`;
 
-test("self-checks share a line, which asks for a smaller instance only if the run has none", async () => {
+test("skipped checks share a line, which asks for a smaller instance only if the run has none", async () => {
   const project = createProject({ "dials.js": DIALS });
   const check = async (...args: string[]) =>
     (await runCli(project, "check", "--workers=1", ...args)).stdout;
   const listCaveats = async (target: string) =>
     (await check(target)).match(/(?<=^ {2}(assumes|skipped) +)\S.*/gm);
-  const deadlock = expect.stringContaining("the deadlock check");
-  const selfChecks = "self-checks at this size (full audit of ids, second search)";
-  expect(await listCaveats("dials.js")).toEqual([deadlock, selfChecks]);
+  const skipped =
+    'the deadlock check, because the instance has deadlockAllowed ("it may rest"). Also a double check of the result and of how ids are used, because this instance is too large';
+  expect(await listCaveats("dials.js")).toEqual([skipped]);
   expect(await listCaveats("dials.js#large")).toEqual([
-    deadlock,
-    `${selfChecks}; also check a smaller instance`,
+    `${skipped}; also check a smaller instance`,
   ]);
   expect(JSON.parse(await check("dials.js#large", "--json"))).toMatchObject({
     assumptions: [expect.stringContaining("no id is used as a truth value")],

@@ -84,7 +84,9 @@ test("the result names the locals that the end of a loop clears", async () => {
   const result = await checkWithAllEngines(
     declareProgram({ client: { locals: { tries: optional(Tries) }, loop: retry } }),
   );
-  expect(resultText(result)).toMatch(/assumes +client forgets tries at the end of its loop/);
+  expect(resultText(result)).toMatch(
+    /assumes +client resets tries each time its loop starts again; to keep a local's value, give it an initial value/,
+  );
 });
 
 test.each([
@@ -123,5 +125,5 @@ test("the result does not name a local that resetAt clears on purpose", async ()
   const locals = { tries: optional(Tries), other: optional(Tries) };
   const resetAt = { tries: Object.keys(retry).slice(-1) };
   const result = await check(declareProgram({ client: { locals, resetAt, loop: retry } }));
-  expect(resultText(result)).toContain("client forgets other at the end of its loop");
+  expect(resultText(result)).toContain("client resets other each time its loop starts again");
 });

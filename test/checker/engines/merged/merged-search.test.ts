@@ -28,7 +28,7 @@ test("a pass says what it covers, what its states are, and that overflow was not
   const text = resultText(result);
   expect(text).toContain(`${result.states} states with merged messages cover every run`);
   expect(text).toContain("with any number of messages in flight");
-  expect(text).toMatch(/skipped +the network's overflow/);
+  expect(text).toMatch(/skipped +the network overflow check/);
 });
 
 test("a proof that needed real steps covers only the network's real bounds", async () => {
