@@ -12,10 +12,14 @@ import {
 export const coordinatorOrder = ({ config }: ThreePhaseCommitNode): readonly string[] =>
   [...config.nodes].sort();
 
-export const findCoordinator = (
-  node: ThreePhaseCommitNode,
-  { crashed }: Transaction,
-): string | undefined => coordinatorOrder(node).find((site) => !crashed.includes(site));
+/**
+ * Returns the first site that has not crashed, as far as this site knows.
+ *
+ * A site never skips itself. If b restarts without a record and then gets a state request from c,
+ * it learns that c has counted it as crashed. But c may crash too, and the others may then wait for b.
+ */
+export const findCoordinator = (node: ThreePhaseCommitNode, { crashed }: Transaction): string =>
+  coordinatorOrder(node).find((site) => site === node.self || !crashed.includes(site)) as string;
 
 /** Takes the coordinator's next step, if any. Call it after each message or detected crash. */
 export const advanceCoordinator = (node: ThreePhaseCommitNode, transaction: string): void => {

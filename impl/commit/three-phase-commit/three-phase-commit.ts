@@ -187,18 +187,20 @@ const castVote = (
     node.append({ type: "Became", transaction, state: "uncertain" });
     node.expireIn({ type: "askAgain", transaction }, node.config.patience);
   } else recordDecision(node, transaction, "aborted");
-  if (coordinator !== undefined) node.send(coordinator, { type: "Vote", transaction, yes });
+  node.send(coordinator, { type: "Vote", transaction, yes });
 };
 
 const markCrashed = (node: ThreePhaseCommitNode, transaction: string, site: string): void => {
   const txn = ensureTransaction(node.state, transaction);
-  if (txn.crashed.includes(site)) return;
-  txn.crashed.push(site);
-  // Repeat the vote, since the next coordinator may not know of the transaction yet.
-  const coordinator = findCoordinator(node, txn);
-  const hasVoted = txn.state === "uncertain" || txn.state === "preCommitted";
-  if (hasVoted && !txn.isBack && coordinator !== undefined)
-    node.send(coordinator, { type: "Vote", transaction, yes: true });
+  if (!txn.crashed.includes(site)) {
+    txn.crashed.push(site);
+    // Repeat the vote, since the next coordinator may not know of the transaction yet.
+    const hasVoted = txn.state === "uncertain" || txn.state === "preCommitted";
+    if (hasVoted && !txn.isBack)
+      node.send(findCoordinator(node, txn), { type: "Vote", transaction, yes: true });
+  }
+  // A transaction that is new to this site counts the silent sites as crashed from the start. So
+  // even if the crash is no news, this site may be the coordinator and not have acted yet.
   advanceCoordinator(node, transaction);
 };
 

@@ -72,6 +72,25 @@ const restartQuickly = (run: Run) => {
     }
   for (const request of [1, 2]) run.requireAnswer(request);
 };
+/**
+ * While a and b are down, c takes over, and crashes before its decision is on disk. Then b restarts
+ * without a record and gets the state request of c, which says that b has crashed.
+ */
+const passOverB = (run: Run) => {
+  run.ask(2);
+  run.sync("c");
+  for (const site of ["a", "b"]) run.crash(site);
+  for (const _ of ["a", "b"]) run.fire("c", "silence");
+  run.crash("c");
+  run.lose(({ to, message }) => to !== "b" || message.type !== "StateRequest");
+  run.restart("b");
+  run.require("b gets the state request", run.deliver("c", "b"));
+  run.lose();
+};
+const requireAborted = (run: Run, sites: readonly string[]) => {
+  for (const site of sites)
+    run.require(`${site} has aborted`, run.stateOf(site)?.transactions.t?.state === "aborted");
+};
 
 const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, null> = {
   config: { heartbeat: [50, 50], silence: [400, 400], patience: [500, 1_000] },
@@ -244,6 +263,60 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
         run.fire("c", "silence");
         run.settle(["b", "c"]);
         run.requireAnswer(2);
+      },
+    },
+    "the first site aborts a transaction that it first hears of from a site that it suspects": {
+      nodes: 3,
+      requests: everyonePrepares,
+      script: (run) => {
+        run.ask(1);
+        run.sync("b");
+        run.crash("b");
+        run.lose();
+        run.fire("a", "silence");
+        run.require("a suspects b", run.stateOf("a")?.silent.join() === "b");
+        // The question of b reaches a before its first heartbeat does.
+        run.restart("b");
+        run.settle(["a", "b", "c"]);
+        requireAborted(run, ["a", "b", "c"]);
+      },
+    },
+    "the next site aborts a transaction that it first hears of from a site that it suspects": {
+      nodes: 3,
+      requests: everyonePrepares,
+      script: (run) => {
+        run.ask(0);
+        run.sync("a");
+        run.crash("a");
+        run.lose();
+        run.fire("b", "silence");
+        run.restart("a");
+        run.settle(["a", "b", "c"]);
+        requireAborted(run, ["a", "b", "c"]);
+      },
+    },
+    "a site that was passed over decides when the others have restarted undecided": {
+      nodes: 3,
+      requests: everyonePrepares,
+      script: (run) => {
+        run.ask(0);
+        run.sync("a");
+        passOverB(run);
+        run.ask(1);
+        for (const site of ["a", "c"]) run.restart(site);
+        run.settle(["a", "b", "c"]);
+        requireAborted(run, ["a", "b", "c"]);
+      },
+    },
+    "a site that was passed over decides when the others stay down": {
+      nodes: 3,
+      requests: everyonePrepares,
+      script: (run) => {
+        passOverB(run);
+        run.ask(1);
+        for (const _ of ["a", "c"]) run.fire("b", "silence");
+        run.settle(["b"]);
+        requireAborted(run, ["b"]);
       },
     },
   },
