@@ -14,6 +14,7 @@ import type { Translator } from "../../conformance/translator.mapping.ts";
 import { getViewServerState, type ServerState } from "../schema.ts";
 import type { View, ViewServerState } from "../view-server.ts";
 import type { Spec, Types } from "./actions.mapping.ts";
+import { AnswerComparison } from "./answers.mapping.ts";
 
 type State = Read<Spec["state"]>;
 type Mapping = IncrementalMapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
@@ -35,7 +36,7 @@ export const createComparison = (
   readDisk: (cluster: Cluster<Types>, node: NodeId) => ServerState,
 ): Mapping["compare"] => {
   const copies = new Map<NodeId, { reference: ReferenceMachine; view: number }>();
-  const answered = names.createReference();
+  const answers = new AnswerComparison(() => names.createReference());
   /** Executes the log of the view whose state was sent last. */
   const transferred = names.createReference();
 
@@ -126,7 +127,7 @@ export const createComparison = (
     if (event.action === "request") names.entries.recordRequest(event.args);
     const host = after.nodes[node];
     const copy = followLog(s, node);
-    answered.follow(s.answered.length, (i) => s.answered[i]);
+    answers.recordStep(event, before.nodes[node].core?.state.done ?? 0);
 
     if (event.action === "sync" || event.action === "crash")
       yield* compareDurable(`disk[${node}]`, s, readDisk(after, node), copy);
@@ -142,14 +143,15 @@ export const createComparison = (
 
     for (const effect of listOutgoing(node, event, before, after)) {
       if (effect.kind === "reply") {
-        yield* answered.compareResult(`reply of ${node}`, effect, effect.result);
+        const reply = { request: effect, result: effect.result };
+        yield* answers.compare(`reply of ${node}`, s.answered, effect, reply);
         continue;
       }
       const message = unwrapTransfer(effect.message);
       const field = `message ${node} -> ${effect.to}`;
       if (!isAllowed(s, node, message)) yield { field, implementation: message, spec: "not sent" };
       if (message.type === "Answer")
-        yield* answered.compareResult(`${field}: result`, message.request, message.result);
+        yield* answers.compare(`${field}: result`, s.answered, effect, message);
       if (message.type === "State" && !isStreamed(message.snapshot)) {
         const { view, snapshot } = message;
         transferred.replace(s.view[view.number].log);
