@@ -26,8 +26,9 @@ const FIRST_WORK_OF_RUNS = 1_000_000;
 export interface MainSearch {
   isOpen(name: string): boolean;
   addViolation(finding: Finding): void;
-  /** Set if lower bounds are to be tried. */
-  readonly createSearch: ((model: Model) => BoundSearch) | undefined;
+  /** Whether the lower bounds take turns with it. Otherwise only `finishLowerBounds` tries them. */
+  readonly triesLowerBounds: boolean;
+  createSearch(model: Model): BoundSearch;
 }
 
 export class EarlySearches {
@@ -35,6 +36,7 @@ export class EarlySearches {
   readonly risingRuns: Finding[] = [];
   readonly lowerBounds = new LowerBounds();
   readonly #runs = new EarlyRuns();
+  readonly #triesLowerBounds: boolean;
   /** A task is undefined once it has ended. */
   #runsTask: Generator<void, void> | undefined;
   #boundsTask: Generator<void, void> | undefined;
@@ -51,8 +53,8 @@ export class EarlySearches {
       else if (isWanted(finding.property)) this.risingRuns.push(finding);
     };
     this.#runsTask = this.#runs.search(model, isWanted, report);
-    this.#boundsTask =
-      main.createSearch && this.lowerBounds.search(model, main.createSearch, isWanted, report);
+    this.#boundsTask = this.lowerBounds.search(model, main.createSearch, isWanted, report);
+    this.#triesLowerBounds = main.triesLowerBounds;
   }
 
   get work(): number {
@@ -69,13 +71,18 @@ export class EarlySearches {
     this.#runsTask = this.#boundsTask = undefined;
   }
 
+  *finishLowerBounds(): Generator<void, void> {
+    for (; this.#boundsTask !== undefined; yield) this.#boundsTask = resume(this.#boundsTask);
+  }
+
   /**
    * Runs one of the searches until its next pause, and returns false if neither is due. `mainWork` is that of the
    * main search since its head start.
    */
   resumeIfDue(mainWork: number, isGraphComplete: boolean): boolean {
     const shares = isGraphComplete ? SHARES_OF_PROOF : SHARES_OF_GRAPH;
-    this.#boundsBudget += shares.lowerBounds * (mainWork - this.#mainWork);
+    if (this.#triesLowerBounds)
+      this.#boundsBudget += shares.lowerBounds * (mainWork - this.#mainWork);
     this.#runsBudget += shares.runs * (mainWork - this.#mainWork);
     this.#mainWork = mainWork;
     const runsBudget = Math.min(

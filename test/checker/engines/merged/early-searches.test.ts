@@ -10,7 +10,7 @@ import { listMergedNotices } from "../../../../checker/report/merged-text.ts";
 import { formatProgress } from "../../../../checker/report/progress-text.ts";
 import type { Progress } from "../../../../checker/result.ts";
 import { buildProgress } from "../../../../checker/search/run-search.ts";
-import { eventuallyAlways, range } from "../../../../specs/language/index.ts";
+import { eventuallyAlways, infinitelyOften, range } from "../../../../specs/language/index.ts";
 import { always, step } from "./liveness-traps.ts";
 import { buildTermDesign, fault, finish, isOpen, nextTerm, timeout } from "./recovery-traps.ts";
 
@@ -119,6 +119,42 @@ describe("lower bounds", () => {
       "even the check with faults only through term 0 was not finished",
     );
   });
+
+  test.for(["merged", "auto"] as const)(
+    "find a bug behind a step that the proof leaves out, with the engine %s",
+    async (engine) => {
+      // The proof through term 3 is too large to follow `rotate`, and random runs hardly take fourteen leaks in a row.
+      const leak = (name: string, isDue: (s: Untyped) => boolean) =>
+        fault(
+          (s) => s.term === 0 && s[name] < 7 && isDue(s),
+          (s) => s[name]++,
+        );
+      const spin = (name: string) =>
+        step(
+          (s) => s.term > 3 && s.flag && isOpen(s) && s[name] < 5,
+          (s) => s[name]++,
+          "request",
+        );
+      const actions = {
+        n0: leak("n0", always),
+        n1: leak("n1", (s) => s.n0 === 7),
+        ...Object.fromEntries(COUNTERS.slice(2).map((name) => [name, spin(name)])),
+        glitch: fault(
+          (s) => s.term === 3 && s.n0 === 0,
+          (s) => (s.flag = true),
+        ),
+        retry: timeout((s) => s.term === 0, nextTerm),
+        rotate: timeout(
+          (s) => s.done,
+          (s) => [nextTerm(s), (s.done = false)],
+        ),
+        finish: step((s) => s.term > 0 && !(s.n1 === 7 && s.term === 6), finish),
+      };
+      const liveness = { served: infinitelyOften((s: Untyped) => s.done) };
+      const result = await check(buildLarge(actions, { liveness }), { engine });
+      expect(result.verdict, resultText(result)).toBe("violated");
+    },
+  );
 
   test("leave no trace in a verified result", () => {
     const { merged, result } = search(buildLarge(CORRECT, {}, 1), Number.POSITIVE_INFINITY);

@@ -28,6 +28,7 @@ export const proveLiveness = (original: Model) => {
         guides,
         tuning: { ...DEFAULT_TUNING, maxEarlyGuideStates: 5_000 },
         isLast: false,
+        *finishLowerBounds() {},
         seeksViolations: false,
         isOpen,
       }),
