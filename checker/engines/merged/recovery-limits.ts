@@ -1,6 +1,8 @@
 // Decides whether a limit in the spec, and not the design, may be what has ended a recovery (recovery.ts).
+import { listNumberFields } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
+import { type LimitedRace, LimitedRaces } from "../real/limited-races.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
 import { findRoundLimit } from "../real/round-steps.ts";
 import type { RiseLog } from "../real/terms.ts";
@@ -8,6 +10,7 @@ import type { RoundPatterns } from "./budget-counter.ts";
 import type { StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
+import { listAllSizeFields } from "./size-fields.ts";
 import type { StepGraph } from "./step-graph.ts";
 import { findStoppedClock } from "./stopped-clocks.ts";
 
@@ -17,6 +20,7 @@ export class RecoveryLimits {
   readonly #inner: StepGraph;
   readonly #numbers: InnerNumbers;
   readonly #calm: CalmGraph;
+  #race: { readonly found: LimitedRace | undefined } | undefined;
 
   /** `inner` is the graph within the bound. */
   constructor(context: StageContext, inner: StepGraph, numbers: InnerNumbers, calm: CalmGraph) {
@@ -54,7 +58,19 @@ export class RecoveryLimits {
     }
     const hasRetries = log.fields.some((field) => log.listRetries(field).length > 0);
     const other = hasRetries ? undefined : yield* this.#findOtherLimit();
-    return other && text.describeOtherLimit(other);
+    if (other !== undefined) return text.describeOtherLimit(other);
+    const race = yield* this.#findLimitedRace();
+    return race && text.describeLimitedRace(race);
+  }
+
+  /** All attempts at a proof would get the same answer, because the runs take no request. */
+  *#findLimitedRace(): Generator<void, LimitedRace | undefined> {
+    const { variables } = this.#context.steps;
+    const fields = [...listNumberFields(variables), ...listAllSizeFields(variables)];
+    this.#race ??= {
+      found: yield* new LimitedRaces(this.#calm, fields, this.#numbers.terms).search(),
+    };
+    return this.#race.found;
   }
 
   /**

@@ -3,6 +3,7 @@ import { isAwaitable } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
 import type { Finding } from "../../search/search.ts";
+import type { LimitedRace } from "../real/limited-races.ts";
 import type { NumberLimit } from "../real/retry-evidence.ts";
 import type { RecoveryProof } from "./recovery-proof.ts";
 import type { StoppedClock } from "./stopped-clocks.ts";
@@ -83,7 +84,7 @@ export const describeOverflow = (
 const IF_IT_GIVES_UP =
   "If the real system gives up there too, say so: keep the limit, remove faultsWithin, and let the goal also hold once it has given up";
 
-const describeGuard = ({ guard }: NumberLimit): string =>
+const describeGuard = ({ guard }: Pick<NumberLimit, "guard">): string =>
   guard === undefined ? "" : `, where its guard is false (${guard})`;
 
 const describeStop = (limit: NumberLimit): string => {
@@ -112,6 +113,9 @@ export const describeLateRise = (rise: number): string =>
 
 export const describeOtherLimit = (limit: NumberLimit): string =>
   `${describeStop(limit)}, and no retry raises a number that faultsWithin reads. That limit would also end a livelock. Remove it, and bound ${limit.field.name} in faultsWithin. ${IF_IT_GIVES_UP}`;
+
+export const describeLimitedRace = (race: LimitedRace): string =>
+  `a run without faults can repeat ${joinDistinct(race.actions)} and miss the goal each time, until ${race.stopped} stops at ${race.field.name} = ${race.value}${describeGuard(race)}. Without that limit this would be a livelock. Remove it, and bound a number that each attempt counts up in faultsWithin. ${IF_IT_GIVES_UP}. If a client takes that step, give it role: "request"`;
 
 export const describeRisingRun = ({ number, limit }: NonNullable<Finding["rising"]>): string => {
   const rise = `${number} keeps rising after the faults have ended`;

@@ -13,22 +13,34 @@ const MIN_VALUES = 8;
 const isLongRange = (schema: Schema | undefined): boolean =>
   schema?.kind === "range" && schema.values.length >= MIN_VALUES;
 
+const isSet = ({ schema }: StateLeaf): boolean => schema.kind === "set";
+const isFlag = ({ schema }: StateLeaf): boolean =>
+  schema.kind === "boolean" || schema.kind === "optional";
+
 const isSetOfNumbers = ({ schema }: StateLeaf): boolean =>
   schema.kind === "set" && isLongRange(schema.of);
-const isEntry = ({ schema, keys }: StateLeaf): boolean =>
-  (schema.kind === "boolean" || schema.kind === "optional") &&
-  keys.some(([domain]) => isLongRange(domain));
+const isEntryOfNumber = (leaf: StateLeaf): boolean =>
+  isFlag(leaf) && leaf.keys.some(([domain]) => isLongRange(domain));
 
-export const listSizeFields = memoizeByObject((variables: Variables): readonly NumberField[] => {
+export const listSizeFields = memoizeByObject((variables: Variables): readonly NumberField[] =>
+  measureGroups(listLeaves(variables).filter((one) => isSetOfNumbers(one) || isEntryOfNumber(one))),
+);
+
+/** Lists the sizes of all sets and maps of flags, such as the ids that have been used, but also the votes of nodes. */
+export const listAllSizeFields = (variables: Variables): readonly NumberField[] =>
+  measureGroups(
+    listLeaves(variables).filter((one) => isSet(one) || (isFlag(one) && one.keys.length > 0)),
+  );
+
+const measureGroups = (all: readonly StateLeaf[]): NumberField[] => {
   const groups = new Map<string, StateLeaf[]>();
-  for (const leaf of listLeaves(variables).filter((one) => isSetOfNumbers(one) || isEntry(one)))
-    groups.set(leaf.group, [...(groups.get(leaf.group) ?? []), leaf]);
+  for (const leaf of all) groups.set(leaf.group, [...(groups.get(leaf.group) ?? []), leaf]);
   return Array.from(groups, ([group, leaves]) => {
     const readAll = (state: PlainState): Untyped[] => leaves.map(({ read }) => read(state));
-    const readHighest = isSetOfNumbers(leaves[0])
+    const readHighest = isSet(leaves[0])
       ? (state: PlainState) => Math.max(...readAll(state).map(({ size }) => size))
       : (state: PlainState) => readAll(state).filter((value) => (value ?? false) !== false).length;
     const name = `${group.replace(/\[\]$/, "")}.size`;
     return { name, schema: leaves[0].schema, end: Number.POSITIVE_INFINITY, readHighest };
   });
-});
+};

@@ -125,6 +125,20 @@ test("a generated duel is not verified if a limit on another number ends it", ()
   expect(refused).toBeGreaterThanOrEqual(3);
 });
 
+test("a generated duel is not verified if each new leader resets the limit that ends it", () => {
+  let refused = 0;
+  for (const seed of listSeedsUntil(isLarge ? seedCount(100) : 10, () => refused >= 3)) {
+    const { limit, ...unlimited } = addLimitedDuel(generateElection(seed), seed, true);
+    if (decideRecovery(unlimited, { takesTurns: true }) !== "leaves the types") continue;
+    // The oracle also counts a duel that only an unfair run keeps up, which is no livelock.
+    if (search(toInstance(unlimited)).risingRun === undefined) continue;
+    const { verdict, message = "" } = search(toInstance({ ...unlimited, limit: limit! }));
+    expect(["incomplete", "violated"], `seed ${seed}: ${message}`).toContain(verdict);
+    if (message.includes("can repeat")) refused++;
+  }
+  expect(refused).toBeGreaterThanOrEqual(3);
+});
+
 test("a term that falls and is adopted again is no evidence of one more try", () => {
   const election = addLimitedDuel(generateElection(4_712_575), 4_712_575);
   const { verdict, message } = search(toInstance(election));

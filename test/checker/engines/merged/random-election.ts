@@ -32,8 +32,11 @@ export interface Election {
   isLossy: boolean;
   /** Whether `finitelyOften` lists the requests. */
   requestsEnd?: boolean;
-  /** If set, fair steps raise a term only this often: each node, or both together. The oracle ignores it. */
-  limit?: { tries: number; isShared: boolean };
+  /**
+   * If set, fair steps raise a term only this often: each node, or both together. The count may start again when a
+   * node becomes the leader. The oracle ignores it.
+   */
+  limit?: { tries: number; isShared: boolean; isReset: boolean };
   /**
    * A table for each node within the bound, and then for each beyond it. It has 18 handlers by type, phase and
    * comparison of terms, and then 3 timeouts, 3 ticks, 3 faults and 3 requests by phase.
@@ -98,13 +101,14 @@ export const addRequests = (election: Election, seed: number): Election => {
 };
 
 /** Makes a node that is outbid stand again at once, so that the nodes duel until the limit ends that. */
-export const addLimitedDuel = (election: Election, seed: number): Election => {
+export const addLimitedDuel = (election: Election, seed: number, isReset = false): Election => {
   const pick = createPicker(~seed);
   const rules = election.rules.map((table) =>
     table.with(findHandler(0, 1, 1, 0), rule(1, true, 1, 0)),
   );
   const isShared = pick(2) === 0;
-  return { ...election, rules, limit: { tries: isShared ? 3 + pick(2) : 2, isShared } };
+  const tries = isShared ? 3 + pick(2) : 2;
+  return { ...election, rules, limit: { tries, isShared, isReset } };
 };
 
 export const toInstance = ({ kind, isLossy, rules, requestsEnd, limit }: Election) => {
@@ -115,6 +119,7 @@ export const toInstance = ({ kind, isLossy, rules, requestsEnd, limit }: Electio
     if (rule === null) return;
     const me = s.node[n];
     me.phase = rule.phase;
+    if (limit?.isReset && me.phase === 2) Object.assign(s.tries, [0, 0]);
     me.term = (rule.adopts ? term : me.term) + rule.add;
     if (rule.send < 0) return;
     const m = { type: TYPES[rule.send], from: n, to: 1 - n, term: me.term };

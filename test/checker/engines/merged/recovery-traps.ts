@@ -4,6 +4,7 @@ import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   boolean,
   eventuallyAlways,
+  ids,
   infinitelyOften,
   leadsTo,
   listOf,
@@ -145,6 +146,95 @@ const limitAcceptor =
       },
     }),
   });
+
+/**
+ * Two nodes outbid each other, and the last bidder wins unless it is outbid first. The broken design bids at once while
+ * `mayBid` allows it, and `record`s each bid. The correct one waits for a timeout.
+ */
+const limitRace =
+  (mayBid: (s: Untyped, n: string) => boolean, record: Code, { actions, ...members }: Untyped) =>
+  (isBroken: boolean): Design => ({
+    parts: () => ({
+      ...members,
+      state: { last: optional(Node), ...members.state },
+      init: { last: null, ...members.init },
+      actions: {
+        outbid: {
+          params: { n: Node },
+          by: "n",
+          ...step(
+            (s, { n }) => isOpen(s) && s.last !== n && (!isBroken || mayBid(s, n)),
+            (s, { n }) => [(s.last = n), isBroken ? record(s, { n }) : nextTerm(s)],
+            isBroken ? undefined : "timeout",
+          ),
+        },
+        win: {
+          params: { n: Node },
+          by: "n",
+          ...step((s, { n }) => s.last === n && isOpen(s), finish),
+        },
+        ...actions,
+      },
+    }),
+  });
+
+/**
+ * A node that cannot win times out and sends a request, and each request that the acceptor hears holds off the node
+ * that can. So no round could be won, until the broken acceptor has no more room. The correct one never listens.
+ */
+const limitDisturbance =
+  (variables: object, hasRoom: (s: Untyped) => boolean, record: Code) =>
+  (isBroken: boolean): Design => ({
+    parts: () => ({
+      ...variables,
+      actions: {
+        disturb: timeout(
+          (s) => isOpen(s) && !s.flag,
+          (s) => [nextTerm(s), (s.flag = true)],
+        ),
+        hear: step(
+          (s) => isBroken && s.flag && hasRoom(s),
+          (s, args) => [record(s, args), (s.flag = false)],
+        ),
+        lose: fault(
+          (s) => s.flag,
+          (s) => (s.flag = false),
+        ),
+        win: step((s) => s.flag && isOpen(s) && !(isBroken && hasRoom(s)), finish),
+      },
+    }),
+  });
+
+/** The broken design retries in vain while `mayRetry` allows it. Only a fault beyond the bound sets `flag`. */
+const limitTimeouts =
+  (mayRetry: (s: Untyped) => boolean, raise: Code = nextTerm, actions = {}) =>
+  (isBroken: boolean): Design => ({
+    parts: () => ({
+      actions: {
+        retry: timeout((s) => isOpen(s) && (!isBroken || mayRetry(s)), raise),
+        glitch: fault(
+          (s) => s.term > 1,
+          (s) => (s.flag = true),
+        ),
+        finish: step((s) => (isBroken ? !mayRetry(s) : s.term > 2), finish),
+        ...actions,
+      },
+    }),
+  });
+
+const TRIES = { state: { tries: mapOf(Node, range(0, 9)) }, init: { tries: 0 } };
+const countTry: Code = (s, { n }) => [nextTerm(s), s.tries[n]++];
+const Ticket = ids("ticket", 4);
+
+/** The duel begins once a lease has been taken, which needs several terms. */
+const hasLease = (s: Untyped) => s.flag && s.term > 2;
+const LEASE = {
+  acquire: timeout(
+    (s) => !hasLease(s),
+    (s) => [nextTerm(s), (s.flag = true)],
+  ),
+  expire: fault(always, (s) => (s.flag = false)),
+};
 
 /** In the broken design, a guard ends a duel of ballots, and only `raise` changes the number in the bound. */
 const boundOtherNumber =
@@ -548,6 +638,64 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
   "a limit on the term of one node does not end a duel": limitDuel(
     (s, n) => n === "b" || s.term < 4,
     false,
+  ),
+  "a limit does not end a duel if another retry raises the term": limitRace(
+    (s) => hasLease(s) && s.ballot < 5,
+    (s) => s.ballot++,
+    { state: { ballot: range(0, 9) }, init: { ballot: 0 }, actions: LEASE },
+  ),
+  "a countdown does not end a duel if another retry raises the term": limitRace(
+    (s) => hasLease(s) && s.left > 0,
+    (s) => s.left--,
+    { state: { left: range(0, 5) }, init: { left: 5 }, actions: LEASE },
+  ),
+  "a pool of ids does not end a duel": limitRace(
+    (s) => hasLease(s) && Ticket.some((ticket) => !s.isUsed[ticket]),
+    (s) => (s.isUsed[Ticket.values.find((ticket) => !s.isUsed[ticket])!] = true),
+    { state: { isUsed: mapOf(Ticket, boolean) }, init: { isUsed: false }, actions: LEASE },
+  ),
+  "a limit does not end a duel if the next request resets it": limitRace(
+    (s, n) => s.tries[n] < 2,
+    countTry,
+    {
+      ...TRIES,
+      actions: {
+        submit: request(
+          (s) => s.done,
+          (s) => Object.assign(s, { done: false, last: null, tries: { a: 0, b: 0 } }),
+        ),
+      },
+      liveness: { served: leadsTo(isOpen, (s: Untyped) => s.done) },
+    },
+  ),
+  "a limit on what one node has heard does not end a duel": limitRace(
+    (s, n) => n === "b" || s.heard < 5,
+    (s) => (s.heard = s.term = Math.max(s.term, s.heard) + 1),
+    {
+      state: { heard: range(0, 12) },
+      init: { heard: 0 },
+      actions: { forget: fault(always, (s) => (s.heard = 0)) },
+    },
+  ),
+  "a full log does not end rounds that no limit on the term ends": limitDisturbance(
+    { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
+    (s) => s.log.length < 5,
+    (s) => s.log.push(true),
+  ),
+  "a limit in the acceptor does not end rounds that all fail": limitDisturbance(
+    {},
+    (s) => s.term < 5,
+    always,
+  ),
+  "a test in the effect does not end timeouts whose last step may be larger": (isBroken) =>
+    limitTimeouts(isOpen, (s) =>
+      isBroken && s.term >= 5 ? finish(s) : (s.term += s.flag ? 2 : 1),
+    )(isBroken),
+  "a limit at a single term does not end timeouts": limitTimeouts((s) => s.term !== 4, nextTerm, {
+    skip: fault((s) => s.term > 1, nextTerm),
+  }),
+  "a limit at the end of the type does not end timeouts": limitTimeouts(
+    (s) => s.term < 12 || s.flag,
   ),
   "a log that the acceptor fills does not end a duel": limitAcceptor(
     { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
