@@ -8,7 +8,8 @@ import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { runCliProcess, spawnCli } from "../../cli/spawn-cli.ts";
 
-const TARGET = "two-phase-commit/8";
+/** A fast machine finishes a smaller instance before its first checkpoint is due. */
+const TARGET = "two-phase-commit/9";
 
 test("a killed process resumes from its checkpoint, and gives the same result", async () => {
   const folder = temporaryFolder();
