@@ -12,7 +12,7 @@ import type { ResolvedTarget } from "./resolve-targets.ts";
 
 type Options = AnyInstance["options"];
 
-const BOUND_OPTIONS = ["bounds", "within", "faultsWithin", "allow"] as const;
+const BOUND_OPTIONS = ["bounds", "within", "faultsWithin", "realLimits", "allow"] as const;
 
 /** `instances` are those of the target that have the new instance's spec. */
 export const inheritBounds = (

@@ -1,8 +1,10 @@
 // Decides whether a limit in the spec, and not the design, may be what has ended a recovery (recovery.ts).
-import { listNumberFields } from "../../model/state/numbers.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
+import { listAllNumbers } from "../../model/state/size-fields.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
-import { type LimitedRace, LimitedRaces } from "../real/limited-races.ts";
+import { type LimitedRace, LimitedRaces, type StateNumbers } from "../real/limited-races.ts";
+import { isRealLimit, selectWork } from "../real/real-limits.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
 import { findRoundLimit } from "../real/round-steps.ts";
 import type { RiseLog } from "../real/terms.ts";
@@ -10,7 +12,6 @@ import type { RoundPatterns } from "./budget-counter.ts";
 import type { StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
-import { listAllSizeFields } from "./size-fields.ts";
 import type { StepGraph } from "./step-graph.ts";
 import { findStoppedClock } from "./stopped-clocks.ts";
 
@@ -20,6 +21,8 @@ export class RecoveryLimits {
   readonly #inner: StepGraph;
   readonly #numbers: InnerNumbers;
   readonly #calm: CalmGraph;
+  readonly #all: StateNumbers;
+  readonly #races: LimitedRaces;
   #race: { readonly found: LimitedRace | undefined } | undefined;
 
   /** `inner` is the graph within the bound. */
@@ -29,13 +32,26 @@ export class RecoveryLimits {
     this.#inner = inner;
     this.#numbers = numbers;
     this.#calm = calm;
+    const { terms, samples } = numbers;
+    const fields = listAllNumbers(context.steps.variables);
+    this.#all = { fields, terms, work: selectWork(calm.model, fields, terms, samples) };
+    this.#races = new LimitedRaces(calm, this.#all);
+  }
+
+  /** The numbers whose limit a pass rests on. Read this after `findObstacle`. */
+  get assumedLimits(): string[] {
+    return [
+      ...(this.#context.model.instance.options.realLimits ?? []),
+      ...this.#races.assumedLimits,
+    ];
   }
 
   /** Returns why the runs of a proof give no pass, or undefined if there is evidence that their retries can go on. */
-  *findObstacle(
-    log: RiseLog,
-    { budgets, actions }: RoundPatterns,
-  ): Generator<void, string | undefined> {
+  *findObstacle(log: RiseLog, patterns: RoundPatterns): Generator<void, string | undefined> {
+    const term = this.#all.terms.find(({ name }) => isRealLimit(this.#context.model, name));
+    if (term !== undefined) return text.describeLimitedTerm(term);
+    const { actions } = patterns;
+    const budgets = patterns.budgets.filter(({ field }) => !this.#mayStop(field));
     const clock = yield* findStoppedClock(this.#context, this.#inner, this.#numbers);
     if (clock !== undefined) return text.describeStoppedClock(clock);
     const limit = yield* this.evidence.findLimit(log);
@@ -63,13 +79,15 @@ export class RecoveryLimits {
     return race && text.describeLimitedRace(race);
   }
 
+  #mayStop({ name }: NumberField): boolean {
+    return (
+      isRealLimit(this.#context.model, name) || this.#all.work.some((one) => one.name === name)
+    );
+  }
+
   /** All attempts at a proof would get the same answer, because the runs take no request. */
   *#findLimitedRace(): Generator<void, LimitedRace | undefined> {
-    const { variables } = this.#context.steps;
-    const fields = [...listNumberFields(variables), ...listAllSizeFields(variables)];
-    this.#race ??= {
-      found: yield* new LimitedRaces(this.#calm, fields, this.#numbers.terms).search(),
-    };
+    this.#race ??= { found: yield* this.#races.search() };
     return this.#race.found;
   }
 
@@ -93,7 +111,9 @@ export class RecoveryLimits {
             [...columns].every(([other, values]) => other === field || values[state] < value),
         ),
     );
-    for (const field of leaders) {
+    // The goal may count the entries of a log, while an index into it has the same range.
+    const isIndex = ({ end }: NumberField) => this.#all.work.some((one) => one.end === end);
+    for (const field of leaders.filter((one) => !this.#mayStop(one) && !isIndex(one))) {
       const limit = yield* evidence.requireCounts(counter.log, field, false);
       if (limit !== undefined) return limit;
     }

@@ -29,7 +29,10 @@ export const listRecoveryAssumptions = (
     leftOut.filter((index) => isRequest(index) && model.finiteActions.includes(index)),
   );
   const timeouts = name(leftOut.filter((index) => !isRequest(index)));
+  const limits = joinDistinct(proofs.flatMap((proof) => proof.assumedLimits));
   return [
+    limits &&
+      `the real system has the same limit on ${limits}. Without it, some steps could repeat forever and miss the goal`,
     outOfTurn &&
       `timers are about equally fast: beyond faultsWithin, no timeout (${outOfTurn}) fires twice while another stays enabled`,
     requests &&
@@ -84,6 +87,9 @@ export const describeOverflow = (
 const IF_IT_GIVES_UP =
   "If the real system gives up there too, say so: keep the limit, remove faultsWithin, and let the goal also hold once it has given up";
 
+const offerRealLimit = ({ name }: NumberField): string =>
+  `Only if the real system has the same limit, as an upload has a last chunk, add realLimits: ["${name}"] to the options of the instance`;
+
 const describeGuard = ({ guard }: Pick<NumberLimit, "guard">): string =>
   guard === undefined ? "" : `, where its guard is false (${guard})`;
 
@@ -97,10 +103,13 @@ const describeStop = (limit: NumberLimit): string => {
 export const describeLimit = (limit: NumberLimit): string =>
   limit.action === undefined
     ? `the recovery may raise ${limit.field.name} to the end of its type, where a limit could have stopped a livelock. Widen the type beyond ${limit.end}`
-    : `${describeStop(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, whichever number or list it is on, and leave room in the types. ${IF_IT_GIVES_UP}`;
+    : `${describeStop(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, whichever number or list it is on, and leave room in the types. ${IF_IT_GIVES_UP}${limit.counter && limit.times !== undefined ? `. ${offerRealLimit(limit.counter)}` : ""}`;
+
+export const describeLimitedTerm = ({ name }: NumberField): string =>
+  `realLimits lists ${name}, which the recovery must be free to raise beyond faultsWithin. Remove it from that list. ${IF_IT_GIVES_UP}`;
 
 export const describeBudget = (limit: NumberLimit): string =>
-  `the rounds that fail may use up ${limit.field.name}: ${limit.action ?? "a step"} stops changing it at ${limit.end}${describeGuard(limit)}. Such a limit would also end a livelock. Remove it, and leave room in the type. ${IF_IT_GIVES_UP}`;
+  `the rounds that fail may use up ${limit.field.name}: ${limit.action ?? "a step"} stops changing it at ${limit.end}${describeGuard(limit)}. Such a limit would also end a livelock. Remove it, and leave room in the type. ${offerRealLimit(limit.field)}`;
 
 export const describeRoundLimit = (limit: NumberLimit): string =>
   `the rounds that fail repeat ${limit.action}, which stops once ${limit.field.name} is above ${limit.end}${describeGuard(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, and leave room in the types. ${IF_IT_GIVES_UP}`;
@@ -112,10 +121,10 @@ export const describeLateRise = (rise: number): string =>
   `after the recovery, one request or timeout may make the term rise by ${rise} without reaching the goal, until its type ends, and ${NO_REAL_RUN}. Widen that type. If no width is enough, this may be a livelock`;
 
 export const describeOtherLimit = (limit: NumberLimit): string =>
-  `${describeStop(limit)}, and no retry raises a number that faultsWithin reads. That limit would also end a livelock. Remove it, and bound ${limit.field.name} in faultsWithin. ${IF_IT_GIVES_UP}`;
+  `${describeStop(limit)}, and no retry raises a number that faultsWithin reads. That limit would also end a livelock. Remove it, and bound ${limit.field.name} in faultsWithin. ${offerRealLimit(limit.field)}`;
 
 export const describeLimitedRace = (race: LimitedRace): string =>
-  `a run without faults can repeat ${joinDistinct(race.actions)} and miss the goal each time, until ${race.stopped} stops at ${race.field.name} = ${race.value}${describeGuard(race)}. Without that limit this would be a livelock. Remove it, and bound a number that each attempt counts up in faultsWithin. ${IF_IT_GIVES_UP}. If a client takes that step, give it role: "request"`;
+  `a run without faults can repeat ${joinDistinct(race.actions)} and miss the goal each time, until ${race.stopped} stops at ${race.field.name} = ${race.value}${describeGuard(race)}. That limit may hide a livelock, so remove it. If that number then grows, bound it in faultsWithin. ${race.isTerm ? IF_IT_GIVES_UP : offerRealLimit(race.field)}`;
 
 export const describeRisingRun = ({ number, limit }: NonNullable<Finding["rising"]>): string => {
   const rise = `${number} keeps rising after the faults have ended`;

@@ -85,11 +85,15 @@ const findLimit = (
 ): Generator<void, string | undefined> =>
   limits.findObstacle(counter.log, listRoundPatterns(budgets));
 
-const buildProof = ({ goal, counter: { log }, walk }: Attempt): RecoveryProof => ({
+const buildProof = (
+  { limits }: Case,
+  { goal, counter: { log }, walk }: Attempt,
+): RecoveryProof => ({
   highest: Object.fromEntries(log.fields.map(({ name }, i) => [name, log.highest[i]])),
   outOfTurn: [...goal.outOfTurn],
   leftOut: goal.scope.followsAll ? [] : [...goal.laterActions],
   isBounded: goal.isBounded,
+  assumedLimits: limits.assumedLimits,
   idleActions: [...walk.idleActions],
 });
 
@@ -194,7 +198,7 @@ export class Recovery {
     const obstacle = yield* findLimit(one, first);
     if (obstacle !== undefined)
       return { ...(yield* one.runs.explain(new Obstacle(obstacle))), obstacle };
-    return hasLaterSteps ? yield* this.#followLaterSteps(one, first) : buildProof(first);
+    return hasLaterSteps ? yield* this.#followLaterSteps(one, first) : buildProof(one, first);
   }
 
   /** Returns a proof with the later steps, or a sign that they do harm, or else the `first` proof without them. */
@@ -215,7 +219,7 @@ export class Recovery {
       ? undefined
       : yield* this.#attempt(one, { postponed, followsAll: true }, isTooLong);
     if (second && !second.obstacle && (yield* findLimit(one, second)) === undefined)
-      return buildProof(second);
+      return buildProof(one, second);
 
     const rise = second ? this.#measureLateRise(one, second) : 0;
     const maxRise = top - first.highestWithin + 1;
@@ -229,7 +233,7 @@ export class Recovery {
       second?.obstacle?.origin,
       Math.max(top, maxRise),
     );
-    return harm ?? buildProof(first);
+    return harm ?? buildProof(one, first);
   }
 
   /** Says how far the term has risen after a single later step, if that has exhausted it. Otherwise it returns 0. */

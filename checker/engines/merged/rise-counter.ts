@@ -6,13 +6,14 @@
 
 import type { Model } from "../../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { listSizeFields } from "../../model/state/size-fields.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { StateTable } from "../real/state-table.ts";
 import { identifyProcess, type Raiser, RiseLog, selectBounded } from "../real/terms.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedInstance } from "./merged-steps.ts";
 import type { Stage, StageContext } from "./recovery-stage.ts";
-import { listSizeFields } from "./size-fields.ts";
 import type { StepGraph } from "./step-graph.ts";
 
 const STATES_BETWEEN_PAUSES = 64;
@@ -47,6 +48,8 @@ export interface InnerNumbers {
   readonly columns: ReadonlyMap<NumberField, Float64Array>;
   /** Those that the bound reads, and that are higher just beyond it than anywhere within. */
   readonly terms: readonly NumberField[];
+  /** Some of its states, which show what a condition reads. */
+  readonly samples: readonly PlainState[];
 }
 
 export function* findTerms(
@@ -67,6 +70,7 @@ export function* findTerms(
   return {
     columns,
     terms: selectBounded(model, rising, states),
+    samples: states,
   };
 }
 

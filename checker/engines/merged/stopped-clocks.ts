@@ -7,6 +7,7 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { listGuardReads } from "../../trace/explain/failed-guard.ts";
+import { isRealLimit } from "../real/real-limits.ts";
 import type { StageContext } from "./recovery-stage.ts";
 import type { InnerNumbers } from "./rise-counter.ts";
 import type { Move, StepGraph } from "./step-graph.ts";
@@ -39,6 +40,7 @@ export function* findStoppedClock(
     if (!(action.clock || changed.every(isNumber))) continue;
     if (changed.some(({ group }) => terms.some(({ name }) => name === group))) continue;
     for (const leaf of changed.filter(isNumber)) {
+      if (isRealLimit(model, leaf.group)) continue;
       const direction = Math.sign(Number(leaf.read(after)) - Number(leaf.read(before)));
       const last = yield* findLastState(
         graph,

@@ -20,7 +20,7 @@
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import type { GuardCondition } from "../../model/definition/model.ts";
 import { isActionEnabled } from "../../model/semantics/step.ts";
-import type { NumberField } from "../../model/state/numbers.ts";
+import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import { describeCondition, listGuardReads } from "../../trace/explain/failed-guard.ts";
 import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
 import { RetryWalks, type WalkAim, type WalkEnd } from "./retry-walks.ts";
@@ -46,6 +46,8 @@ export interface NumberLimit {
   readonly guard?: string;
   /** Set if that guard reads no term, so that the limit may be part of the design. */
   readonly isOnOtherState?: true;
+  /** Another number that the guard reads, which may be what has run out. */
+  readonly counter?: NumberField;
 }
 
 export const quoteGuard = ({ condition, text }: ReturnType<typeof describeCondition>): string =>
@@ -247,8 +249,14 @@ export class RetryEvidence {
     const readsTerm = reads.some(({ path }) =>
       this.#walks.seen.fields.some((one) => isPathTo(path, one)),
     );
+    const counter = listNumberFields(model.variables).find(
+      (one) =>
+        this.#walks.seen.fields.every(({ schema }) => schema !== one.schema) &&
+        reads.some(({ path }) => isPathTo(path, one)),
+    );
     return {
       ...limit,
+      ...(counter && { counter }),
       guard: quoteGuard(describeCondition(condition)),
       ...(!readsTerm && { isOnOtherState: true }),
     };

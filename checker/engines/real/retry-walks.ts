@@ -16,6 +16,7 @@ import { getValueKey } from "../../model/state/state-key.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
+import { isRealLimit } from "./real-limits.ts";
 import { identifyProcess, isInMessage, type Raiser, RiseLog } from "./terms.ts";
 
 /** A walk ends after this many steps in which no term has risen, or after `MAX_STEPS` in all. */
@@ -40,10 +41,10 @@ export interface WalkAim {
 }
 
 /** Lists the parts of the state that could count attempts: all but the terms, the networks, and plain flags and names. */
-const listCounters = ({ variables }: Model, terms: readonly NumberField[]): StateLeaf[] => {
+const listCounters = (model: Model, terms: readonly NumberField[]): StateLeaf[] => {
   const isTermType = (schema: Schema) => terms.some((term) => term.schema === schema);
-  return listLeaves(variables).filter(({ schema, keys }) => {
-    if (schema.kind === "network") return false;
+  return listLeaves(model.variables).filter(({ schema, keys, group }) => {
+    if (schema.kind === "network" || isRealLimit(model, group)) return false;
     const type = extendsType(schema) ? schema.of : schema;
     const isFlag =
       ["boolean", "oneOf", "ids"].includes(type.kind) && listOwnNumbers(type).length === 0;

@@ -18,6 +18,13 @@ interface Counter {
   read(state: PlainState): unknown;
 }
 
+/** The values of a counter before and after a lap, and after one more. */
+interface Shift extends Counter {
+  readonly from: number;
+  readonly to: number;
+  readonly next: number;
+}
+
 /** Two numbers are taken to be unrelated, unless they have the same type, or one may be an index of the other's list. */
 const areAlike = (one: Counter, other: Counter): boolean =>
   one.schema === other.schema ||
@@ -68,15 +75,18 @@ export class StateShifts {
    * with another, as an index does with its log.
    */
   keepsOrder(before: PlainState, after: PlainState): boolean {
-    const numbers = this.#counters.flatMap((counter) => {
+    const numbers = this.#counters.flatMap((counter): Shift[] => {
       const [from, to] = [counter.read(before), counter.read(after)];
       if (typeof from !== "number" || typeof to !== "number") return [];
-      return [{ ...counter, from, next: to + (to - from) }];
+      return [{ ...counter, from, to, next: to + (to - from) }];
     });
+    // An index may have its own type, but then it stops exactly at the other number.
+    const meets = (one: Shift, other: Shift) =>
+      one.end === other.end && one.from !== other.from && one.to === other.to;
     return numbers.every((one) =>
       numbers.every(
         (other) =>
-          !areAlike(one, other) ||
+          !(areAlike(one, other) || meets(one, other)) ||
           Math.sign(one.from - other.from) === Math.sign(one.next - other.next),
       ),
     );

@@ -11,8 +11,8 @@ import { recordStateReads } from "../../trace/explain/state-reads.ts";
 
 /** Whether a read of the state, such as `node`, `a`, `term`, is one of this number or of the list that has it. */
 export const isPathTo = (path: readonly string[], { name }: NumberField): boolean => {
-  // In a name such as `node[].term`, `[]` stands for any key of the path.
-  const parts = name.split(/\.|(?=\[)/);
+  // In a name such as `node[].term`, `[]` stands for any key of the path. A size is read through the members.
+  const parts = name.replace(/\.size$/, "[]").split(/\.|(?=\[)/);
   return path.every((key, i) => parts[i] === key || parts[i] === "[]");
 };
 

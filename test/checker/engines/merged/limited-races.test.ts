@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { resultText } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, range } from "../../../../specs/language/index.ts";
+import { boolean, eventually, range } from "../../../../specs/language/index.ts";
 import { buildDuel, type Duel } from "./limited-duel.ts";
-import { step } from "./liveness-traps.ts";
-import { buildTermDesign, finish, isOpen, nextTerm, timeout } from "./recovery-traps.ts";
+import { always, step } from "./liveness-traps.ts";
+import { buildTermDesign, fault, finish, isOpen, nextTerm, timeout } from "./recovery-traps.ts";
 
 const checkMerged = (instance: Untyped) => checkWithoutAudits(instance, { engine: "merged" });
 
@@ -55,41 +55,113 @@ describe("a duel of proposers that a limit ends", () => {
 
 describe("steps that repeat until a number stops them", () => {
   const Index = range(0, 6);
-  const expectVerified = async (actions: object) => {
-    const parts = () => ({
-      state: { copied: Index, written: Index, isBusy: boolean },
-      init: { copied: 0, written: 5, isBusy: false },
-      actions: { retry: timeout(isOpen, nextTerm), ...actions },
+  const build = (actions: object, members = {}, options = {}) =>
+    buildTermDesign({
+      options,
+      parts: () => ({
+        state: { copied: Index, written: Index, isBusy: boolean },
+        init: { copied: 0, written: 5, isBusy: false },
+        actions,
+        ...members,
+      }),
     });
-    const result = await checkMerged(buildTermDesign({ parts }));
-    expect(result.verdict, resultText(result)).toBe("verified");
+  /** A fault makes the design take one more term, so that no limit on the term shows. */
+  const RESTART = {
+    retry: timeout(
+      (s) => s.term < 3 || s.flag,
+      (s) => [nextTerm(s), (s.flag = false)],
+    ),
+    restart: fault(isOpen, (s) => (s.flag = true)),
   };
-  const copyWhile = (mayCopy: (s: Untyped) => boolean) => ({
+  const copyWhile = (mayCopy: (s: Untyped) => boolean, takesTerm = false) => ({
+    ...RESTART,
     read: step(
       (s) => s.term > 2 && !s.isBusy && mayCopy(s),
-      (s) => (s.isBusy = true),
+      (s) => [(s.isBusy = true), takesTerm && nextTerm(s)],
     ),
     copy: step(
       (s) => s.isBusy,
       (s) => [s.copied++, (s.isBusy = false)],
     ),
   });
+  /** With this fault, a real run can take any number of terms. */
+  const ABORT = { abort: fault(always, (s) => (s.isBusy = false)) };
+  const listLimitLines = async (instance: Untyped) => {
+    const result = await checkMerged(instance);
+    expect(result.verdict, resultText(result)).toBe("verified");
+    return result.assumptions!.filter((line) => line.includes("the same limit"));
+  };
+  const ASSUMED =
+    "the real system has the same limit on copied. Without it, some steps could repeat forever and miss the goal";
+  const isShort = (s: Untyped) => s.copied < 4;
+  const finishAtEnd = step((s) => !isShort(s), finish);
+  const COUNTED = { liveness: { served: eventually((s: Untyped) => !isShort(s)) } };
 
-  test("are no livelock if the goal needs all of them", () =>
-    expectVerified({
-      ...copyWhile((s) => s.copied < 4),
-      finish: step((s) => s.copied === 4, finish),
-    }));
+  test("pass with that assumption if the goal needs all of them", async () => {
+    const design = build({ ...copyWhile(isShort), finish: finishAtEnd });
+    expect(await listLimitLines(design)).toEqual([ASSUMED]);
+  });
 
-  test("are no livelock if they catch up with another number", () =>
-    expectVerified({
+  test.for([false, true])(
+    "pass quietly if the goal counts them (takesTerm: %s)",
+    async (takesTerm) => {
+      expect(
+        await listLimitLines(build({ ...copyWhile(isShort, takesTerm), ...ABORT }, COUNTED)),
+      ).toEqual([]);
+    },
+  );
+
+  test("pass quietly if they catch up with another number", async () => {
+    const actions = {
       ...copyWhile((s) => s.copied < s.written),
       finish: step((s) => s.term > 2 && !s.isBusy, finish),
-    }));
+    };
+    expect(await listLimitLines(build(actions))).toEqual([]);
+  });
 
-  test("are no livelock if the goal does not wait for them", () =>
-    expectVerified({
-      ...copyWhile((s) => s.copied < 4),
-      finish: step((s) => s.term > 2, finish),
-    }));
+  test("pass quietly if the goal does not wait for them", async () => {
+    const actions = { ...copyWhile(isShort), finish: step((s) => s.term > 2, finish) };
+    expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
+  test("pass quietly if a timeout ends them anyway", async () => {
+    const actions = { ...copyWhile(isShort), finish: timeout((s) => s.term > 2, finish) };
+    expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
+  describe.for([
+    ["without a fault", {}],
+    ["or more after a fault", ABORT],
+  ] as const)("and take one term each, %s", ([, faults]) => {
+    const upload = { ...copyWhile(isShort, true), ...faults, finish: finishAtEnd };
+
+    test("are refused, with the name for realLimits", async () => {
+      const { verdict, message } = await checkMerged(build(upload));
+      expect(verdict).toBe("incomplete");
+      expect(message).toContain('add realLimits: ["copied"]');
+    });
+
+    test("pass with that assumption if realLimits lists the number", async () => {
+      expect(await listLimitLines(build(upload, {}, { realLimits: ["copied"] }))).toEqual([
+        ASSUMED,
+      ]);
+    });
+
+    test("are still refused if realLimits lists another number", async () => {
+      const { verdict } = await checkMerged(build(upload, {}, { realLimits: ["written"] }));
+      expect(verdict).toBe("incomplete");
+    });
+
+    test("are still refused if realLimits lists the term", async () => {
+      const { verdict, message } = await checkMerged(build(upload, {}, { realLimits: ["term"] }));
+      expect(verdict).toBe("incomplete");
+      expect(message).toContain("realLimits lists term");
+    });
+
+    test("give an error that lists the numbers if realLimits misspells one", async () => {
+      const { verdict, message } = await checkMerged(build(upload, {}, { realLimits: ["copy"] }));
+      expect(verdict).toBe("error");
+      expect(message).toContain('unknown number "copy"; the numbers are term, copied');
+    });
+  });
 });

@@ -677,6 +677,48 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       actions: { forget: fault(always, (s) => (s.heard = 0)) },
     },
   ),
+  "a limit does not end the heartbeats that hold off a timeout": (isBroken) => ({
+    parts: () => ({
+      state: { beats: range(0, 3), isReset: boolean },
+      init: { beats: 0, isReset: false },
+      actions: {
+        stand: timeout(
+          (s) => isOpen(s) && !s.isReset,
+          (s) => [nextTerm(s), (s.flag = true)],
+        ),
+        lose: fault(always, (s) => (s.flag = false)),
+        win: step((s) => s.flag && s.term > 2, finish),
+        beat: step(
+          (s) => isBroken && !s.flag && !s.isReset && s.beats < 2,
+          (s) => [s.beats++, (s.isReset = true)],
+        ),
+        timePasses: step(always, (s) => (s.isReset = false)),
+      },
+    }),
+  }),
+  "a limit on one node's term does not keep it from deposing a leader": (isBroken) => {
+    const takeOver = (create: typeof timeout, isDue: (s: Untyped, n: string) => boolean) => ({
+      params: { n: Node },
+      ...create(
+        (s, { n }) => isDue(s, n) && (!isBroken || n === "a" || s.term < 6),
+        (s, { n }) => [nextTerm(s), (s.leader = n), (s.done = false)],
+      ),
+    });
+    const follows = (s: Untyped, n: string) => s.leader !== n;
+    return {
+      parts: () => ({
+        state: { leader: optional(Node) },
+        init: { leader: null },
+        actions: {
+          takeOver: takeOver(timeout, isBroken ? follows : (s) => s.leader === null),
+          suspect: takeOver(fault, follows),
+          crash: fault(always, (s) => [(s.leader = null), (s.done = false)]),
+          warmUp: step((s) => s.leader !== null, finish),
+        },
+        liveness: { served: eventuallyAlways((s: Untyped) => s.done) },
+      }),
+    };
+  },
   "a full log does not end rounds that no limit on the term ends": limitDisturbance(
     { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
     (s) => s.log.length < 5,

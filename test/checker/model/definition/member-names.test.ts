@@ -30,7 +30,7 @@ describe("buildModel rejects a misspelled member", () => {
     "of an instance": {
       options: { whithin: holds },
       message:
-        'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, faultsWithin, allow, deadlockAllowed, bounds, outOfReach, optionalWitnesses, symmetry, fairRefinement, engine, proof, expect.',
+        'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, faultsWithin, realLimits, allow, deadlockAllowed, bounds, outOfReach, optionalWitnesses, symmetry, fairRefinement, engine, proof, expect.',
     },
     "of an instance, in the plural": {
       options: { expects: { states: 4 } },

@@ -1,11 +1,11 @@
 // The sizes of sets and maps of numbers, such as the ballots that an acceptor has seen. Like the length of a list,
 // such a size may be what a guard limits.
-import { memoizeByObject } from "../../model/schema/memoize.ts";
-import type { Schema, Untyped } from "../../model/schema/schema.ts";
-import type { Variables } from "../../model/schema/variables.ts";
-import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
-import type { NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import type { Schema, Untyped } from "../schema/schema.ts";
+import type { Variables } from "../schema/variables.ts";
+import { listLeaves, type StateLeaf } from "./leaves.ts";
+import { listNumberFields, type NumberField } from "./numbers.ts";
+import type { PlainState } from "./plain-state.ts";
 
 /** A shorter range may number the nodes, of which a set rightly holds no more than all. */
 const MIN_VALUES = 8;
@@ -26,11 +26,13 @@ export const listSizeFields = memoizeByObject((variables: Variables): readonly N
   measureGroups(listLeaves(variables).filter((one) => isSetOfNumbers(one) || isEntryOfNumber(one))),
 );
 
-/** Lists the sizes of all sets and maps of flags, such as the ids that have been used, but also the votes of nodes. */
-export const listAllSizeFields = (variables: Variables): readonly NumberField[] =>
-  measureGroups(
+/** Lists all numbers, and the sizes of all sets and maps of flags: the ids that have been used, but also the votes. */
+export const listAllNumbers = (variables: Variables): readonly NumberField[] => [
+  ...listNumberFields(variables),
+  ...measureGroups(
     listLeaves(variables).filter((one) => isSet(one) || (isFlag(one) && one.keys.length > 0)),
-  );
+  ),
+];
 
 const measureGroups = (all: readonly StateLeaf[]): NumberField[] => {
   const groups = new Map<string, StateLeaf[]>();
