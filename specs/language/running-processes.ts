@@ -101,7 +101,8 @@ const findActorOverlap = (processes: Processes, found: Untyped, all: readonly Pr
   return kinds.filter(isNumeric).every((kind) => findOverlap(processes, kind) === "all") ? "all" : "unclear";
 };
 
-const getDomain = (param: Untyped): Untyped => (typeof param?.from === "function" ? param.of : param);
+/** Returns the domain of a parameter, also if `from` narrows it. */
+export const getDomain = (param: Untyped): Untyped => (typeof param?.from === "function" ? param.of : param);
 
 export const listMessageParameters = ({ params = {} }: Untyped): [string, Untyped][] =>
   Object.entries<Untyped>(params).filter(([, param]) => param?.kind === "drawn");
@@ -118,6 +119,12 @@ const mayBeProcess = (processes: Processes, domain: Untyped): boolean => {
   return ["all", "some"].includes(findOverlap(processes, domain));
 };
 
+/** Whether a parameter is of a kind that sends messages. It may act, even if `running` has no test for it. */
+const isSender = (state: Untyped, domain: Untyped): boolean =>
+  Object.values<Untyped>(state).some(
+    (type) => type?.kind === "network" && Object.values<Untyped>(type.shapes).some(({ from }) => from === domain),
+  );
+
 /** Returns the `by` that an action stands for, or undefined if it is a step of the environment that names no process. */
 const inferBy = (location: string, action: Untyped, all: readonly Processes[]): Actor["getId"] | undefined => {
   const messages = listMessageParameters(action);
@@ -132,14 +139,18 @@ const inferBy = (location: string, action: Untyped, all: readonly Processes[]): 
     return (args) => args[name].to;
   }
   const isRecord = (name: string) => getDomain(action.params[name]).kind === "record";
+  const offered = Object.keys(action.params ?? {}).filter(
+    (name) => candidates.includes(name) || isSender(all[0].state, getDomain(action.params[name])),
+  );
   const choices = [
-    ...candidates.map((name) => (isRecord(name) ? `by: ({ ${name} }) => ${name}.theProcess` : `by: "${name}"`)),
+    ...offered.map((name) => (isRecord(name) ? `by: ({ ${name} }) => ${name}.theProcess` : `by: "${name}"`)),
     ...messages.map(([name]) => `by: ({ ${name} }) => ${name}.to`),
   ];
+  const condition = choices.length > 1 ? "whichever takes the step" : "if that process takes the step";
   throw new SpecError(
     [
       `${location}: running needs to know which process takes this step, but it has no by. Add one of these to the action:`,
-      `${choices.join(" or ") || "by: () => theProcess"}, if that process must be running`,
+      `${choices.join(" or ") || "by: () => theProcess"}, ${condition}. A step that sends a message is taken by the sender`,
       'role: "recovery", if the step starts a process again',
       "evenIfDown: true, if no process of running takes it, as with a client's step or a partition",
     ].join("\n  "),

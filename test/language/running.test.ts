@@ -152,6 +152,8 @@ describe("the process of a step", () => {
     [{ params: { n: Node } }, 'by: "n"'],
     [{ params: { n: Node }, environment: true }, "evenIfDown: true"],
     [{ params: { n: Node, m: network.any("Ask") } }, 'by: "n" or by: ({ m }) => m.to'],
+    [{ params: { c: Client, to: Node } }, 'by: "c" or by: "to", whichever takes the step'],
+    [{ params: { key: ids("key", 2), n: Node } }, '\n  by: "n", if that process takes the step'],
     [{}, "by: () => theProcess"],
     [{ params: { m: network.any() } }, "one action for each kind of process"],
     [{ params: { k: range(0, 1) }, by: "k" }, "cannot tell whether a process of node"],
@@ -202,6 +204,41 @@ describe("the process of a step", () => {
       },
     });
     expect(await check(toInstance(design))).toMatchObject({ verdict: "verified", states: 4 });
+  });
+});
+
+describe("the by of a step that sends a message", () => {
+  const network = unordered({
+    messages: {
+      Ask: { from: Client, to: Node },
+      Tell: { from: Node, to: Client },
+      Copy: { from: Node, to: Node },
+    },
+    atMost: 1,
+  });
+  const checkSend = (type: keyof typeof network.shapes, members: object) => {
+    const send = {
+      params: network.shapes[type],
+      guard: (s: Untyped) => s.network.size === 0,
+      effect: (s: Untyped, route: object) => s.network.send({ type, ...route }),
+      ...members,
+    };
+    return checkQuickly(toInstance(nodesWith({ send }, { network }, { network: [] })));
+  };
+  const TYPES = ["Ask", "Tell", "Copy"] as const;
+
+  test.for(TYPES)("is an error if it names the receiver of %s", async (type) => {
+    const { verdict, message } = await checkSend(type, { by: "to" });
+    expect(verdict).toBe("error");
+    expect(message).toMatch(/nodes\.send: by names the receiver of .*\n {2}by: "from"/);
+  });
+
+  test.for(TYPES)("may name the sender of %s", async (type) => {
+    expect((await checkSend(type, { by: "from" })).verdict).toBe("verified");
+  });
+
+  test("may name the receiver if the author confirms it", async () => {
+    expect((await checkSend("Ask", { by: "to", evenIfDown: false })).verdict).toBe("verified");
   });
 });
 

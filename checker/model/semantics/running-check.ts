@@ -21,12 +21,15 @@ import type { Untyped } from "../schema/schema.ts";
 import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { tryWithTimeout } from "../timeout.ts";
+import { rejectReceiverAsActor } from "./sender-check.ts";
 import { applyAction, isActionEnabled, listArguments } from "./step.ts";
 
 const RUNS = 12;
 const MAX_RUN_STEPS = 25;
 /** An action is tried for a process that is down in at most this many of the runs' states. */
 const MAX_TRIES = 100;
+/** The messages that an action sends are examined in at most this many of its steps. */
+const MAX_EXAMINED_STEPS = 20;
 /** The runs end once they have looked at so many choices of arguments. */
 const MAX_CHOICES = 50_000;
 /** An effect that is tried without its guard may never return. */
@@ -35,14 +38,18 @@ const TIMEOUT_MS = 10_000;
 /** Generated mutants and proofs check one spec many times, and the runs are costly. */
 const checkedSpecs = new WeakSet<object>();
 
-/** @throws SpecError if `running` misses an action or a map, or disables a step of a process that is down. */
+/** @throws SpecError if `running` misses an action or a map, tests the wrong process, or disables a step of one that is down. */
 export const validateRunning = (model: Model): void => {
   const { spec } = model;
   if (spec.running === undefined || checkedSpecs.has(spec)) return;
   const all = listProcesses(spec);
   const actors = findActors(model, all);
   rejectUnlistedCrashes(model, all);
-  tryWithTimeout(() => rejectDisabledSteps(model, actors), TIMEOUT_MS);
+  tryWithTimeout(() => {
+    const samples = [...sampleRuns(model)];
+    rejectDisabledSteps(model, actors, samples);
+    rejectWrongActors(model, all, samples);
+  }, TIMEOUT_MS);
   checkedSpecs.add(spec);
 };
 
@@ -130,6 +137,23 @@ const isEnabled = (model: Model, action: ModelAction, state: PlainState, args: A
 const isStopped = (actor: Actor, state: PlainState, args: Arguments): boolean =>
   tryPredicate(() => isDown(actor, state, actor.getId(args))) === true;
 
+const rejectWrongActors = (
+  model: Model,
+  all: readonly Processes[],
+  samples: readonly Sample[],
+): void => {
+  const examined = new Map<ModelAction, number>();
+  for (const { state, choices, enabled } of samples)
+    for (const [action, offered] of choices) {
+      const count = examined.get(action) ?? 0;
+      if (!enabled.includes(action) || count === MAX_EXAMINED_STEPS) continue;
+      examined.set(action, count + 1);
+      const allowed = offered.filter((args) => isEnabled(model, action, state, args));
+      const args = allowed[count % allowed.length];
+      if (args !== undefined) rejectReceiverAsActor(model, all, { action, state, args });
+    }
+};
+
 /** A step of a process that is down, with the guard that its author wrote. */
 interface DisabledStep {
   readonly action: ModelAction;
@@ -138,10 +162,14 @@ interface DisabledStep {
   readonly args: Arguments;
 }
 
-const rejectDisabledSteps = (model: Model, actors: ReadonlyMap<ModelAction, Actor>): void => {
+const rejectDisabledSteps = (
+  model: Model,
+  actors: ReadonlyMap<ModelAction, Actor>,
+  samples: readonly Sample[],
+): void => {
   const tries = new Map<ModelAction, number>();
   const [taken, onlyIfDown] = [new Set<ModelAction>(), new Set<ModelAction>()];
-  for (const { state, choices, enabled } of sampleRuns(model)) {
+  for (const { state, choices, enabled } of samples) {
     for (const action of enabled) taken.add(action);
     for (const [action, offered] of choices) {
       const [actor, count = 0] = [actors.get(action), tries.get(action)];
