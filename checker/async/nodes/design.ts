@@ -70,15 +70,12 @@ export class Design {
     this.#neverRecovers = "running" in spec && !actions.some(({ role }) => role === "recovery");
   }
 
-  /** Whether the design says that this node, once it has crashed, never comes back. */
-  isCrashFinal(node: string): boolean {
+  /** Returns the map of a node that never comes back once it has crashed, and undefined for any other node. */
+  findCrashStopMap(node: string): string | undefined {
     const strikesNode = ({ parameters }: ModelAction) =>
       this.listIds(getParameterSchema(parameters[0].source)).includes(node);
-    return (
-      this.#neverRecovers &&
-      this.crashActions.some(strikesNode) &&
-      !this.#restartActions.some(strikesNode)
-    );
+    if (!this.#neverRecovers || this.#restartActions.some(strikesNode)) return undefined;
+    return this.crashActions.find(strikesNode)?.upon;
   }
 
   /**

@@ -1,5 +1,6 @@
 // Offers the crashes of nodes. Each counts as the fault `crash`, and the node restarts or stays down.
 
+import { formatList } from "../../report/text-layout.ts";
 import type { NodesOptions } from "../node-types.ts";
 import type { Choice } from "../run/choice.ts";
 import type { Simulation } from "../run/simulation.ts";
@@ -12,6 +13,19 @@ interface Crashes {
   readonly crash: (name: string, restarts: boolean) => void;
 }
 
+/** Says, for each map of nodes that the design never restarts, which action would test their storage. */
+const describeMissingRestarts = (design: Design): string[] => {
+  const maps = new Set(design.nodes.flatMap((node) => design.findCrashStopMap(node) ?? []));
+  return Array.from(maps, (map) => {
+    const nodes = design.nodes.filter((node) => design.findCrashStopMap(node) === map);
+    const gap =
+      nodes.length === 1
+        ? "keeps on disk, because it never restarts in the design. If the real one does"
+        : "keep on disk, because they never restart in the design. If the real ones do";
+    return `what ${formatList(nodes)} ${gap}, add this action to the design: ${map}Restarts: restarts(state.${map}, {})`;
+  });
+};
+
 export const offerCrashes = (
   simulation: Simulation,
   options: Pick<NodesOptions<unknown>, "names" | "maxDown" | "mayStayDown" | "mayRestart">,
@@ -19,7 +33,8 @@ export const offerCrashes = (
   { haveAllStarted, countRunning, crash }: Crashes,
 ): void => {
   const { names, maxDown = 0, mayStayDown = names } = options;
-  const mayRestart = options.mayRestart ?? names.filter((name) => !design?.isCrashFinal(name));
+  // A node that never comes back may rightly keep its state in memory, so a restart would be a false alarm.
+  const mayRestart = options.mayRestart ?? names.filter((name) => !design?.findCrashStopMap(name));
   const { notChecked } = simulation.coverage.nodes!;
   if (!simulation.options.faults.crash) {
     if (maxDown > 0) simulation.warn("no node stays down: maxDown needs faults: { crash: 1 }");
@@ -27,8 +42,8 @@ export const offerCrashes = (
     return;
   }
   if (maxDown === 0) notChecked.add("nodes that stay down (see the option maxDown)");
-  if (options.mayRestart === undefined && mayRestart.length < names.length)
-    notChecked.add("restarts of the nodes that never recover in the design");
+  if (options.mayRestart === undefined && design !== undefined)
+    for (const line of describeMissingRestarts(design)) notChecked.add(line);
 
   // For the design's `crashes`, a node that is restarting is down too, and counts towards its limit.
   const limitsRestarts = maxDown > 0 && design !== undefined && design.crashActions.length > 0;
