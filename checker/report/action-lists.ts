@@ -5,11 +5,9 @@
 //     in the result   steps without a role must happen (a, b, c, d, e, f, g, h); faults end (lose, crash)
 //     printed         steps without a role must happen (all but lose, crash); faults end (lose, crash)
 //
-// If it had many more faults, the first list would be printed as `8 actions, listed by --json`.
+// If it had more than six faults, the first list would be printed as `8 actions, listed by --json`.
 
 const MAX_LISTED_ACTIONS = 6;
-/** With more exceptions, "all but …" is hardly easier to read than the list. */
-const MAX_EXCEPTIONS = 3;
 
 /** These two lists may hold more than names: `worker: check, charge` or `send with lost=true`. */
 const ANNOTATED_LIST = /(?<=(?:must happen|faults end) \()[^()]+(?=\))/g;
@@ -19,7 +17,7 @@ export const formatActions = (names: readonly string[], allActions: readonly str
   if (names.length <= MAX_LISTED_ACTIONS) return names.join(", ");
   const others = allActions.filter((name) => !names.includes(name));
   const areAllKnown = others.length + names.length === allActions.length;
-  if (!areAllKnown || others.length > MAX_EXCEPTIONS)
+  if (!areAllKnown || others.length > MAX_LISTED_ACTIONS)
     return `${names.length} actions, listed by --json`;
   return others.length === 0 ? `all ${names.length} actions` : `all but ${others.join(", ")}`;
 };

@@ -1,4 +1,5 @@
 // What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
+import type { AnySpec } from "../../specs/language/index.ts";
 import type { Result, RisingNumber, Trace, ViolationExplanation } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { formatFailedGuard, formatReads } from "./read-text.ts";
@@ -24,7 +25,8 @@ export const buildRecoveryRow = ({ properties }: Result): Row => {
   return ["recovery", escapeControlCharacters(parts.join("; "))];
 };
 
-const UNCHECKED = "invariants and the other checks stop at faultsWithin";
+const UNCHECKED =
+  "invariants are not checked in states beyond your bound, because all checks but liveness stop at faultsWithin";
 
 /** The headline below the trace. */
 export const formatRise = ({ number, rounds, values, limit }: RisingNumber): string => {
@@ -67,13 +69,33 @@ const selectRefusals = (all: RisingNumber["refusedMessages"]): RisingNumber["ref
     .sort((a, b) => b.reads.length - a.reads.length);
 };
 
+/** Lists the requests that the rounds repeat, unless the spec already says that they stop. */
+const listEndlessRequests = ({ repeated }: RisingNumber, spec: AnySpec | undefined): string[] =>
+  repeated.filter(
+    (name) => spec?.actions[name]?.role === "request" && !spec.finitelyOften?.includes(name),
+  );
+
+/** Requests that keep coming can use up a type of any size, so a wider one would tell nothing. */
+const adviseOnRise = (rising: RisingNumber, spec: AnySpec | undefined): string => {
+  const { number, limit } = rising;
+  const requests = listEndlessRequests(rising, spec);
+  if (requests.length > 0 && !limit?.action) {
+    const entries = [...(spec?.finitelyOften ?? []), ...requests].map(
+      (name) => `"${String(name)}"`,
+    );
+    return `requests keep coming in this run. If the goal only has to be reached once they stop, give the spec finitelyOften: [${entries.join(", ")}]. That hides starvation from every property: a design that never reaches its goal under steady requests then passes`;
+  }
+  const change = limit?.action ? `remove that limit` : `widen the type of ${number}`;
+  return `to tell, ${change}. A design that only needs more rounds is then verified. If the run only gets longer, it is a livelock, unless each round uses up something that must run out, such as old copies of a message`;
+};
+
 /** Points to one round, and says how to tell a livelock from a long recovery. */
 export const formatRounds = (
   { rising, blocked = [] }: ViolationExplanation,
   context: Pick<ReportContext, "spec" | "findOriginal">,
 ): string[] => {
   if (rising === undefined) return [];
-  const { number, example, limit, repeated, refusedMessages, dropsMessages } = rising;
+  const { example, repeated, refusedMessages, dropsMessages } = rising;
   const { spec } = context;
   const [first, last] = example;
   const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
@@ -82,7 +104,6 @@ export const formatRounds = (
     `step ${step}: ${formatAction(action, args)}`,
     ...indent(formatReads(reads, new Set(), spec), 2),
   ]);
-  const change = limit?.action ? `remove that limit` : `widen the type of ${number}`;
   return [
     repeated.length > 0
       ? `the rounds repeat ${formatList(repeated)}, as in ${steps}`
@@ -97,7 +118,7 @@ export const formatRounds = (
     ...(dropsMessages
       ? ["a full network drops messages in this run. Raise atMost to see if it needs that"]
       : []),
-    `to tell, ${change}. A design that only needs more rounds is then verified. If the run only gets longer, it is a livelock, unless each round uses up something that must run out, such as old copies of a message`,
+    adviseOnRise(rising, spec),
   ].map(escapeControlCharacters);
 };
 

@@ -38,7 +38,8 @@ test.for([
   { steps: 6, faults: 1, printed: listNames("step", 6).join(", ") },
   { steps: 7, faults: 0, printed: "all 7 actions" },
   { steps: 7, faults: 2, printed: "all but fault0, fault1" },
-  { steps: 7, faults: 4, printed: "7 actions, listed by --json" },
+  { steps: 7, faults: 6, printed: `all but ${listNames("fault", 6).join(", ")}` },
+  { steps: 7, faults: 7, printed: "7 actions, listed by --json" },
 ])("$steps steps beside $faults faults are printed as $printed", async ({ printed, ...size }) => {
   for (const engine of ["reference", "compiled"] as const) {
     const result = await check(instance(stairs, { ...size, unused: 0 }), { engine });
@@ -48,14 +49,14 @@ test.for([
 });
 
 test("many actions that are never taken are counted, and JSON names them", async () => {
-  const result = await check(instance(stairs, { steps: 4, faults: 0, unused: 9 }));
+  const result = await check(instance(stairs, { steps: 7, faults: 0, unused: 9 }));
   expect(resultText(result)).toMatch(/never taken +9 actions, listed by --json\n/);
   expect(JSON.parse(formatResultJson(result)).strength.actionsNeverTaken).toEqual(
     listNames("unused", 9),
   );
 });
 
-const ACTIONS = [..."abcdefghijkl"];
+const ACTIONS = [..."abcdefghijklmn"];
 
 test.for([
   ["must happen (a, b; worker: c, d, e, f, g)", "must happen (7 actions, listed by --json)"],
@@ -67,7 +68,10 @@ test.for([
     "for liveness, a, b, c, d, e, f, g are rare",
     "for liveness, 7 actions (listed by --json) are rare",
   ],
-  ["only a request (a, b, c, d, e, f, g, h, i, j) leads", "only a request (all but k, l) leads"],
+  [
+    "only a request (a, b, c, d, e, f, g, h, i, j) leads",
+    "only a request (all but k, l, m, n) leads",
+  ],
   ["it needs a, b, c, d, e, f, g, so add one", "it needs 7 actions (listed by --json), so add one"],
 ])("%j is shortened to %j", ([sentence, short]) => {
   expect(shortenActionLists(sentence, ACTIONS)).toBe(short);
