@@ -208,17 +208,15 @@ describe("the process of a step", () => {
 });
 
 describe("the by of a step that sends a message", () => {
-  const network = unordered({
-    messages: {
-      Ask: { from: Client, to: Node },
-      Tell: { from: Node, to: Client },
-      Copy: { from: Node, to: Node },
-    },
-    atMost: 1,
-  });
-  const checkSend = (type: keyof typeof network.shapes, members: object) => {
+  const messages = {
+    Ask: { from: Client, to: Node },
+    Tell: { from: Node, to: Client },
+    Copy: { from: Node, to: Node },
+  };
+  const network = unordered({ messages, atMost: 1 });
+  const checkSend = (type: keyof typeof messages, members: object) => {
     const send = {
-      params: network.shapes[type],
+      params: messages[type],
       guard: (s: Untyped) => s.network.size === 0,
       effect: (s: Untyped, route: object) => s.network.send({ type, ...route }),
       ...members,
@@ -235,6 +233,13 @@ describe("the by of a step that sends a message", () => {
 
   test.for(TYPES)("may name the sender of %s", async (type) => {
     expect((await checkSend(type, { by: "from" })).verdict).toBe("verified");
+  });
+
+  test("may name a process that reads a message without a receiver", async () => {
+    const sent = sentMessages({ Hello: {} });
+    const hear = { by: "n", params: { n: Node, m: sent.any("Hello") }, effect: doNothing };
+    const design = nodesWith({ hear }, { sent }, { sent: [{ type: "Hello" }] });
+    expect((await checkQuickly(toInstance(design))).verdict).toBe("verified");
   });
 
   test("may name the receiver if the author confirms it", async () => {

@@ -90,7 +90,9 @@ const findNamedProcess = (
   const named = resolveBy(declared, step, all);
   // A receiver may put a message back, to handle it later.
   const isReceiving = listMessageParameters(declared).some(
-    ([name]) => (step.args[name] as Untyped).to === named?.id,
+    ([name]) =>
+      Object.hasOwn(step.args[name] as object, "to") &&
+      (step.args[name] as Untyped).to === named?.id,
   );
   return isReceiving ? undefined : named;
 };
