@@ -26,7 +26,7 @@ export const buildRecoveryRow = ({ properties }: Result): Row => {
 };
 
 const UNCHECKED =
-  "invariants are not checked in states beyond your bound, because all checks but liveness stop at faultsWithin";
+  "invariants are not checked beyond the bound: all checks but liveness stop at faultsWithin";
 
 /** The headline below the trace. */
 export const formatRise = ({ number, rounds, values, limit }: RisingNumber): string => {
