@@ -25,8 +25,7 @@ export const buildRecoveryRow = ({ properties }: Result): Row => {
   return ["recovery", escapeControlCharacters(parts.join("; "))];
 };
 
-const UNCHECKED =
-  "invariants are not checked beyond the bound: all checks but liveness stop at faultsWithin";
+const UNCHECKED = "only liveness is checked beyond faultsWithin, and invariants are not";
 
 /** The headline below the trace. */
 export const formatRise = ({ number, rounds, values, limit }: RisingNumber): string => {

@@ -73,7 +73,9 @@ describe("a proof of recovery", () => {
     });
     const text = resultText(result);
     expect(text).toMatch(/holds +served \(if faults end within the bound\)/);
-    expect(text).toMatch(/recovery +term rises to at most 2; invariants .* stop at faultsWithin/);
+    expect(text).toMatch(
+      /recovery +term rises to at most 2; only liveness is checked beyond faultsWithin, and invariants are not/,
+    );
     expect(text).not.toMatch(/equally fast|stay within the bounds|not decided/);
   });
 
