@@ -196,9 +196,13 @@ describe("the playground", () => {
       import { boolean, eventually, instance, range, spec } from "quorate";
       const election = () => spec({
         name: "election",
-        state: { term: range(0, 8), leads: boolean },
-        init: { term: 0, leads: false },
-        actions: { stand: { guard: (s) => !s.leads, effect: (s) => { s.term++; s.leads = ${wins} && s.term > 2; } } },
+        state: { term: range(0, 8), asks: boolean, leads: boolean },
+        init: { term: 0, asks: false, leads: false },
+        actions: {
+          stand: { guard: (s) => !s.leads && !s.asks, effect: (s) => { s.term++; s.asks = true; } },
+          count: { guard: (s) => s.asks, effect: (s) => { s.asks = false; s.leads = ${wins}; } },
+          lose: { role: "fault", guard: (s) => s.asks, effect: (s) => { s.asks = false; } },
+        },
         assumeProgress: true,
         terminal: (s) => s.leads,
         liveness: { elected: eventually((s) => s.leads) },

@@ -4,7 +4,7 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { listAllNumbers } from "../../model/state/size-fields.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
 import { type LimitedRace, LimitedRaces, type StateNumbers } from "../real/limited-races.ts";
-import { isRealLimit, selectWork } from "../real/real-limits.ts";
+import { findGoalNumbers, isRealLimit } from "../real/real-limits.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
 import { findRoundLimit } from "../real/round-steps.ts";
 import type { RiseLog } from "../real/terms.ts";
@@ -34,7 +34,7 @@ export class RecoveryLimits {
     this.#calm = calm;
     const { terms, samples } = numbers;
     const fields = listAllNumbers(context.steps.variables);
-    this.#all = { fields, terms, work: selectWork(calm.model, fields, terms, samples) };
+    this.#all = { fields, terms, ...findGoalNumbers(calm.model, fields, terms, samples) };
     this.#races = new LimitedRaces(calm, this.#all);
   }
 
@@ -85,7 +85,7 @@ export class RecoveryLimits {
     );
   }
 
-  /** All attempts at a proof would get the same answer, because the runs take no request. */
+  /** All attempts at a proof would get the same answer, because no race has a request. */
   *#findLimitedRace(): Generator<void, LimitedRace | undefined> {
     this.#race ??= { found: yield* this.#races.search() };
     return this.#race.found;

@@ -22,6 +22,8 @@ import { StateShifts } from "./state-shift.ts";
 import { identifyProcess } from "./terms.ts";
 
 const WALKS = 300;
+/** These come after the others, if the spec has requests. */
+const WALKS_WITH_REQUESTS = 100;
 const SEED = 5;
 /** The walks take turns in how many random steps, with any faults, may come before them. */
 const STEPS_WITH_FAULTS = [3, 6, 20];
@@ -69,6 +71,7 @@ export class Laps {
   readonly #enabled: (readonly string[])[] = [];
   readonly #values: (readonly number[])[] = [];
   readonly #known = new Set<string>();
+  #takesRequests = false;
 
   /** `fields` has all numbers and sizes of the state. */
   constructor(graph: CalmGraph, fields: readonly NumberField[]) {
@@ -79,9 +82,11 @@ export class Laps {
 
   /** Passes each new lap to `examine`, until that has a result. */
   *search<T>(examine: Examiner<T>): Generator<void, T | undefined> {
-    const { real } = this.#graph;
+    const { real, model } = this.#graph;
+    const hasRequests = model.actions.some(({ role }) => role === "request");
     const runs = new RandomCalmRuns(this.#graph, SEED);
-    for (let count = 0; count < WALKS; count++) {
+    for (let count = 0; count < WALKS + (hasRequests ? WALKS_WITH_REQUESTS : 0); count++) {
+      this.#takesRequests = count >= WALKS;
       const maxSteps = STEPS_WITH_FAULTS[count % STEPS_WITH_FAULTS.length];
       const found = yield* this.#walk(yield* runs.takeFaults(real.initials, maxSteps), examine);
       if (found !== undefined) return found;
@@ -177,18 +182,15 @@ export class Laps {
       // A process may have several messages of one type to receive, so there may be several ways to repeat a step.
       let ends = [start];
       for (const { step } of lap.moves) {
-        const next = new Map<number, Position>();
+        const offered: Move[] = [];
         for (const at of ends) {
           const moves = isTimeout(step) ? yield* this.listTimeouts(at) : this.listOwnMoves(at);
-          for (const move of moves)
-            if (this.#getName(move.step) === this.#getName(step) && this.#mayTake(move))
-              next.set(move.end.state, move.end);
+          offered.push(...moves.filter((move) => this.#getName(move.step) === this.#getName(step)));
         }
-        if (next.size === 0)
-          return this.#isOnlyEarly(ends[0], step)
-            ? undefined
-            : { at: ends[0], step, laps, lastLap };
-        ends = [...next.values()];
+        if (offered.length === 0 && this.#isOnlyEarly(ends[0], step)) return undefined;
+        const next = offered.filter((move) => this.#mayTake(move));
+        if (next.length === 0) return { at: ends[0], step, laps, lastLap };
+        ends = [...new Map(next.map(({ end }) => [end.state, end])).values()];
         yield;
       }
       const end = ends.find((one) => this.#isLap(start, one));
@@ -209,11 +211,13 @@ export class Laps {
     return isTimeout(step) && this.#graph.listSteps(at).some(isSame);
   }
 
-  /** A spec may rightly allow only a few requests, so they are no part of a lap. */
   listOwnMoves(at: Position): Move[] {
     return this.#graph
       .listOwnSteps(at)
-      .filter((step) => isPossible(step) && !step.isRequest)
+      .filter(
+        (step) =>
+          isPossible(step) && (!step.isRequest || (this.#takesRequests && step.type !== "fault")),
+      )
       .map((step) => ({ step, end: this.#graph.take(at, step) }));
   }
 

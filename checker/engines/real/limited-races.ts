@@ -19,7 +19,7 @@ import {
   type Position,
 } from "./calm-graph.ts";
 import { type Lap, Laps, type Stop } from "./laps.ts";
-import { isRealLimit } from "./real-limits.ts";
+import { type GoalNumbers, isRealLimit } from "./real-limits.ts";
 import { quoteGuard } from "./retry-evidence.ts";
 import { isPathTo } from "./terms.ts";
 
@@ -27,12 +27,11 @@ const MAX_STATES_TO_GOAL = 300;
 /** On the way to the goal, one state in this many is settled, so that a timeout may fire. */
 const STATES_PER_SETTLING = 24;
 
-export interface StateNumbers {
+export interface StateNumbers extends GoalNumbers {
   /** All numbers and sizes of the state. */
   readonly fields: readonly NumberField[];
-  /** Those that cross `faultsWithin`, and those that the goal counts. */
+  /** Those that cross `faultsWithin`. */
   readonly terms: readonly NumberField[];
-  readonly work: readonly NumberField[];
 }
 
 export interface LimitedRace {
@@ -54,12 +53,14 @@ export class LimitedRaces {
   readonly #laps: Laps;
   readonly #terms: readonly NumberField[];
   readonly #work: readonly NumberField[];
+  readonly #compared: readonly NumberField[];
 
-  constructor(graph: CalmGraph, { fields, terms, work }: StateNumbers) {
+  constructor(graph: CalmGraph, { fields, terms, work, compared }: StateNumbers) {
     this.#graph = graph;
     this.#laps = new Laps(graph, fields);
     this.#terms = terms;
     this.#work = work;
+    this.#compared = compared;
   }
 
   search(): Generator<void, LimitedRace | undefined> {
@@ -82,7 +83,8 @@ export class LimitedRaces {
     );
     const isPlainLoop =
       !moves.some(({ step }) => isTimeout(step)) && !moved.some((one) => this.#work.includes(one));
-    const isDuel = isPlainLoop && counters.length < moved.length;
+    const isChase = moved.filter((one) => this.#compared.includes(one)).length > 1;
+    const isDuel = isChase || (isPlainLoop && counters.length < moved.length);
     // The messages at the start of the first lap may be old ones. So a single lap is enough only if something counts it.
     if (stop.laps === 1 && !counters.some((one) => (isDuel && !isLast) || guard?.reads(one)))
       return undefined;
@@ -91,6 +93,12 @@ export class LimitedRaces {
       [...counters, ...moved].find((one) => guard?.reads(one)) ?? counters[0] ?? moved[0];
     const positions = listPositions(end, start);
     const actions = positions.slice(1).map(({ step }) => this.#getAction(step!));
+    // A spec may rightly allow only a few requests, but more of them could starve the goal.
+    if (moves.some(({ step }) => step.isRequest)) {
+      if (counters.includes(field) && (yield* this.#canWin(start, end, stop.at)))
+        this.assumedLimits.add(field.name);
+      return undefined;
+    }
     if (!isDuel && !(yield* this.#canWin(start, end, stop.at))) {
       // A single action is only a timer that runs down. A timeout that stays enabled would end an endless loop too.
       if (isPlainLoop && new Set(actions).size > 1 && this.#findSteadyTimeouts(positions) === 0n)

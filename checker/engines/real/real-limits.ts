@@ -16,18 +16,39 @@ export const isRealLimit = ({ instance }: Model, name: string): boolean =>
     (listed) => removeMeasure(listed) === removeMeasure(name),
   );
 
-/** Selects the numbers that the goal reads in these states. Those of a term's type measure no work. */
-export const selectWork = (
+/** What the numbers that a goal reads say about progress. */
+export interface GoalNumbers {
+  /** A goal such as `queue === 0` counts work, which rightly ends. */
+  readonly work: readonly NumberField[];
+  /** A goal such as `commit === log.length` is a chase, which a full log would end too. */
+  readonly compared: readonly NumberField[];
+}
+
+/** Examines what the goal reads in these states. A number of a term's type says nothing about progress. */
+export const findGoalNumbers = (
   model: Model,
   fields: readonly NumberField[],
   terms: readonly NumberField[],
   states: readonly PlainState[],
-): NumberField[] => {
+): GoalNumbers => {
   const [{ of }] = model.liveness;
   const reads = states.flatMap((state) => recordStateReads(model, (watch) => of(watch(state))));
-  return fields.filter(
+  const read = fields.filter(
     (field) =>
       terms.every(({ schema }) => schema !== field.schema) &&
       reads.some(({ path }) => isPathTo(path, field)),
   );
+  // A list or a set is read whole, but only its size counts.
+  const isMember = ({ name }: NumberField) =>
+    read.some((one) => isCollection(one) && name.startsWith(`${removeMeasure(one.name)}[]`));
+  const numbers = read.filter((field) => !isFlagCount(field) && !isMember(field));
+  return numbers.length > 1
+    ? { work: read.filter(isFlagCount), compared: numbers }
+    : { work: read, compared: [] };
 };
+
+const isCollection = ({ schema }: NumberField): boolean =>
+  schema.kind === "list" || schema.kind === "set";
+
+const isFlagCount = (field: NumberField): boolean =>
+  field.name.endsWith(".size") && !isCollection(field);

@@ -83,6 +83,13 @@ export class RetryEvidence {
         const end = yield* this.requireValue(field, log.getHighest(field), raiser);
         if (end !== undefined) return end;
       }
+      // A limit as low as the bound leaves each process a single answer to a refusal.
+      for (const raiser of log
+        .select(field)
+        .filter((one) => one.outbids && !hasSeveralResults(one))) {
+        const end = yield* this.requireValue(field, Math.max(...raiser.to), raiser);
+        if (end !== undefined) return end;
+      }
       const limit = yield* this.requireCounts(log, field, true);
       if (limit !== undefined) return limit;
       for (const raiser of log.listSources(field).filter(hasSeveralResults)) {

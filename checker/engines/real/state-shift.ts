@@ -13,6 +13,7 @@ import { getValueKey } from "../../model/state/state-key.ts";
 
 /** One number of the state, or the length of one list. */
 interface Counter {
+  readonly group: string;
   readonly schema: Schema;
   readonly end: number;
   read(state: PlainState): unknown;
@@ -49,13 +50,16 @@ export class StateShifts {
       if (leaf.schema.kind === "list")
         return [
           {
+            group: leaf.group,
             schema: leaf.schema,
             end: leaf.schema.atMost,
             read: (state) => (leaf.read(state) as Untyped).length,
           },
         ];
       const field = fields.find(({ name }) => name === leaf.group);
-      return field ? [{ schema: field.schema, end: field.end, read: leaf.read }] : [];
+      return field
+        ? [{ group: leaf.group, schema: field.schema, end: field.end, read: leaf.read }]
+        : [];
     });
   }
 
@@ -83,10 +87,14 @@ export class StateShifts {
     // An index may have its own type, but then it stops exactly at the other number.
     const meets = (one: Shift, other: Shift) =>
       one.end === other.end && one.from !== other.from && one.to === other.to;
+    // Two nodes that have each tried once go on counting independently.
+    const arePeers = (one: Shift, other: Shift) =>
+      one.group === other.group && one.from === other.from;
     return numbers.every((one) =>
       numbers.every(
         (other) =>
           !(areAlike(one, other) || meets(one, other)) ||
+          arePeers(one, other) ||
           Math.sign(one.from - other.from) === Math.sign(one.next - other.next),
       ),
     );

@@ -61,6 +61,8 @@ export interface Raiser {
   isFair: boolean;
   /** False if it only ever takes over a number from a message. */
   createsValues: boolean;
+  /** Whether it raises the number above one that a message has, as after a refusal. */
+  outbids: boolean;
 }
 
 /** Returns whether a step has received this value, so that it can take it over without raising anything itself. */
@@ -97,7 +99,13 @@ export class RiseLog {
   getRaiser({ action, process, field }: Pick<Raiser, "action" | "process" | "field">): Raiser {
     const key = `${action} ${field.name} ${process}`;
     if (!this.raisers.has(key)) {
-      const empty = { times: 0, repeats: false, isFair: false, createsValues: false };
+      const empty = {
+        times: 0,
+        repeats: false,
+        isFair: false,
+        createsValues: false,
+        outbids: false,
+      };
       this.raisers.set(key, {
         key,
         action,
@@ -122,6 +130,7 @@ export class RiseLog {
       raiser.to.add(to);
       raiser.isFair ||= isFair;
       raiser.createsValues ||= !isAdopted;
+      raiser.outbids ||= !isAdopted && isInMessage(step.args, from);
       return raiser;
     });
   }

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { resultText } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, eventually, range } from "../../../../specs/language/index.ts";
+import { boolean, eventually, mapOf, oneOf, range } from "../../../../specs/language/index.ts";
 import { buildDuel, type Duel } from "./limited-duel.ts";
 import { always, step } from "./liveness-traps.ts";
 import { buildTermDesign, fault, finish, isOpen, nextTerm, timeout } from "./recovery-traps.ts";
@@ -127,6 +127,37 @@ describe("steps that repeat until a number stops them", () => {
   test("pass quietly if a timeout ends them anyway", async () => {
     const actions = { ...copyWhile(isShort), finish: timeout((s) => s.term > 2, finish) };
     expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
+  test("pass with that assumption if they are requests that could starve the goal", async () => {
+    const { read, ...others } = copyWhile(isShort);
+    const actions = {
+      ...others,
+      read: { ...read, role: "request" },
+      finish: step((s) => s.term > 2 && !s.isBusy, finish),
+    };
+    expect(await listLimitLines(build(actions))).toEqual([ASSUMED]);
+  });
+
+  test("are refused if they starve the goal, although another node has counted as far", async () => {
+    const Node = oneOf("a", "b");
+    const { copy: _, read, ...others } = copyWhile((s) => s.uses.a < 2 && s.uses.b > 0);
+    const actions = {
+      ...others,
+      join: step(
+        (s) => s.uses.b === 0,
+        (s) => s.uses.b++,
+      ),
+      read: step(read.guard, (s) => [s.uses.a++, (s.isBusy = true)]),
+      release: step(always, (s) => (s.isBusy = false)),
+      finish: step((s) => s.term > 2 && !s.isBusy, finish),
+    };
+    const members = {
+      state: { uses: mapOf(Node, Index), isBusy: boolean },
+      init: { uses: 0, isBusy: false },
+    };
+    const { message } = await checkMerged(build(actions, members));
+    expect(message).toContain("until read stops at uses[] = 2");
   });
 
   describe.for([

@@ -3,6 +3,7 @@
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   boolean,
+  eventually,
   eventuallyAlways,
   ids,
   infinitelyOften,
@@ -14,6 +15,7 @@ import {
   range,
   setOf,
   union,
+  unordered,
 } from "../../../../specs/language/index.ts";
 import { ASK, always, buildDesign, type Design, NOISE, step } from "./liveness-traps.ts";
 
@@ -221,6 +223,30 @@ const limitTimeouts =
       },
     }),
   });
+
+/** The broken design commits the length from before each append, so it catches up only once the log is full. */
+const chaseLog =
+  (takeTerm: Code) =>
+  (isBroken: boolean): Design => {
+    const isBehind = (s: Untyped) => s.commit < s.log.length;
+    const append: Code = (s, args) => {
+      s.commit = s.log.length;
+      takeTerm(s, args);
+      if (isBroken && s.log.length < 5) s.log.push(true);
+    };
+    return {
+      parts: () => ({
+        state: { log: listOf(boolean, { atMost: 5 }), commit: range(0, 5) },
+        init: { log: [true], commit: 0 },
+        actions: {
+          ...LEASE,
+          append: timeout((s) => hasLease(s) && isBehind(s), append),
+          forget: fault(always, (s) => (s.commit = 0)),
+        },
+        liveness: { served: eventually((s: Untyped) => !isBehind(s)) },
+      }),
+    };
+  };
 
 const TRIES = { state: { tries: mapOf(Node, range(0, 9)) }, init: { tries: 0 } };
 const countTry: Code = (s, { n }) => [nextTerm(s), s.tries[n]++];
@@ -719,6 +745,42 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       }),
     };
   },
+  "a full log does not end a chase of its length, if the goal reads both": chaseLog(nextTerm),
+  "a full log does not end a chase that takes no new term": chaseLog(always),
+  "a limit as low as the bound does not end the answers to a refusal": (isBroken) => ({
+    options: { faultsWithin: (s: Untyped) => s.term <= 2 },
+    parts: () => {
+      const net = unordered({
+        between: Node,
+        messages: { Refuse: { term: range(0, 12) } },
+        atMost: 9,
+      });
+      const bid = (s: Untyped, from: string, to: string) => {
+        nextTerm(s);
+        s.net.send({ type: "Refuse", from, to, term: s.term });
+      };
+      const answer: Code = (s, { m }) => {
+        if (m.term !== s.term) return;
+        if (isBroken && s.term < 3) bid(s, m.to, m.from);
+        else finish(s);
+      };
+      return {
+        state: { net },
+        actions: {
+          stand: timeout(
+            (s) => isOpen(s) && !s.flag,
+            // The first node has the odd ballots.
+            (s) => [(s.term += s.term % 2), bid(s, "a", "b"), (s.flag = true)],
+          ),
+          answer: receive(net, "Refuse", always, answer),
+          restart: fault(
+            (s) => s.flag,
+            (s) => (s.flag = false),
+          ),
+        },
+      };
+    },
+  }),
   "a full log does not end rounds that no limit on the term ends": limitDisturbance(
     { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
     (s) => s.log.length < 5,
