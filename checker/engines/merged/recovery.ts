@@ -260,7 +260,10 @@ export class Recovery {
     const requests = this.#listPostponable(one.table.kind);
     if (requests.length === 0 || !needsEndlessTerms(withAll)) return withAll;
     let [best, postponed] = [yield* attempt(requests), requests];
-    for (const request of requests) {
+    // A bug may end the requests that take the terms. They are tried last, so that no other is left out in their place.
+    const raisers = [...withAll.counter.log.raisers.values()];
+    const takesTerm = (request: number) => Number(raisers.some(({ action }) => action === request));
+    for (const request of requests.toSorted((a, b) => takesTerm(a) - takesTerm(b))) {
       if (best.obstacle !== undefined || postponed.length === 1) break;
       const fewer = postponed.filter((other) => other !== request);
       const outcome = yield* attempt(fewer);

@@ -29,6 +29,7 @@ import {
 import { bug as keepsVote } from "../../../bench/merged/election.ts";
 import { always, type Design, step } from "./liveness-traps.ts";
 import {
+  ANSWERED,
   buildTermDesign,
   CROSSING,
   fault,
@@ -112,6 +113,34 @@ describe("a proof of recovery", () => {
       RECOVERY_TRAPS["no request comes after the recovery if another kind needs a new term"](false);
     expect(await listLaterLines(design)).toEqual([
       "requests after the recovery are not checked, because each may need a new term: reconfigure",
+    ]);
+  });
+
+  test("names the request that takes the terms, even if a leak brings those to an end", async () => {
+    const leave = (s: Untyped) => [nextTerm(s), (s.done = false)];
+    const actions = {
+      handOver: request((s) => s.done && !s.flag, leave),
+      submit: request(always, (s) => (s.flag = true)),
+      crash: fault(always, (s) => (s.done = false)),
+      elect: timeout(isOpen, leave),
+      start: step(
+        (s) => isOpen(s) && s.slots > 0 && s.started < s.term,
+        (s) => [finish(s), s.slots--, (s.started = s.term)],
+      ),
+      serve: step(
+        (s) => s.done,
+        (s) => (s.flag = false),
+      ),
+    };
+    const parts = () => ({
+      actions,
+      state: { slots: range(0, 8), started: range(0, 12) },
+      init: { slots: 8, started: 0, done: true },
+      liveness: ANSWERED,
+    });
+    const { assumptions = [] } = await check(buildTermDesign({ parts }));
+    expect(assumptions.filter((line) => line.startsWith("requests after"))).toEqual([
+      expect.stringMatching(/a new term: handOver/),
     ]);
   });
 
