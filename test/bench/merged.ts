@@ -101,7 +101,7 @@ const compareReleases = (projects: readonly string[], runs: number): string => {
   return formatTable([["--engine merged", "CPU s", "last release", "speed-up"], ...rows, large]);
 };
 
-/** The merged engine alone tries no lower bounds, so `auto` adds those and the exact search. */
+/** `auto` adds the exact search, and tries lower bounds from the start. */
 const measureElections = (project: string, runs: number): string => {
   const rows = Object.entries(ELECTION_TARGET_SECONDS).map(([target, seconds]) => {
     const [auto, merged] = ["auto", "merged"].map((engine) =>
