@@ -140,7 +140,8 @@ describe("in Chromium", () => {
       expect(await page.locator(".step h2").innerText()).toBe("rmPrepare(rm1)");
       expect(await page.locator("[aria-selected=true]").getAttribute("id")).toBe("step-1");
       await page.keyboard.press("End");
-      expect(page.url()).toMatch(/#step-5$/);
+      // Playwright hears of the new address a little after the key has been handled.
+      await expect.poll(() => page.url(), { timeout: 30_000 }).toMatch(/#step-5$/);
       expect(await page.locator(".step").innerText()).toContain("Why");
       await page.keyboard.press("?");
       expect(await page.locator("dialog").isVisible()).toBe(true);
