@@ -63,6 +63,8 @@ interface Transaction {
 
   // Volatile.
   waiting: RequestId[];
+  /** Whether this site runs the timer `patience` for another site's sake, as it has not voted. */
+  isHelping: boolean;
   /** For each instance, the latest ballot seen, its value, and the acceptors that accepted it. */
   heard: Record<string, { readonly bal: Ballot; readonly val: Vote; readonly from: string[] }>;
   /** The ballot that this node leads, while it collects promises in phase 1. */
@@ -130,7 +132,7 @@ export const paxosCommit = protocol(
       Phase1a: (node, { transaction, bal }, from) => {
         const { mbal, accepted, outcome } = ensureTransaction(node.state, transaction);
         if (outcome !== null) return node.send(from, { type: "Decided", transaction, outcome });
-        if (isBefore(bal, mbal)) return;
+        if (isBefore(bal, mbal)) return helpOutbidLeader(node, transaction);
         // The ballot has reached phase 2, so its leader needs no more promises.
         if (Object.values(accepted).some((vote) => isSame(vote.bal, bal))) return;
         if (!isSame(bal, mbal)) node.append({ type: "Promised", transaction, bal });
@@ -213,6 +215,7 @@ const createTransaction = (): Transaction => ({
   mbal: ZERO_BALLOT,
   accepted: {},
   waiting: [],
+  isHelping: false,
   heard: {},
   leads: null,
 });
@@ -241,6 +244,17 @@ const proposeVote = (
     bal: ZERO_BALLOT,
     values: { [node.self]: vote },
   });
+};
+
+/**
+ * A site that hears no replies may keep starting ballots, ahead of a leader that does not hear of
+ * them. An acceptor knows both, so it can outbid that site. One that has voted will do so anyway.
+ */
+const helpOutbidLeader = (node: PaxosCommitNode, transaction: string): void => {
+  const txn = node.state[transaction];
+  if (txn.vote !== null || txn.isHelping) return;
+  txn.isHelping = true;
+  node.expireIn({ type: "patience", transaction }, node.config.patience);
 };
 
 /**
