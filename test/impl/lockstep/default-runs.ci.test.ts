@@ -108,3 +108,10 @@ test("a target that catches up just as its transfer expires does not depose Raft
   const result = await runPlan(createRaftPlan(), { replay });
   expect(result.verdict, planText(result)).toBe("conforms");
 });
+
+test("a learner that joins Raft right after its start answers without waiting for its peers' next ping", async () => {
+  const replay =
+    "7.XYxBCsIwFAXv8tZZSIpWs_UkwbxCIE3C_0lFS-9epOCiyxmGWaFsvcJBe6UsURlgkEugwlkDLV1ehFuhZICzl7u1dnhcb8NooG8v81kKa_IfhWvSaVClTDHxXLWSKD7_3ke3UDSWDDcaTEJ--V9Effo0H7RtOw";
+  const result = await runPlan(createRaftPlan(), { replay });
+  expect(result.verdict, planText(result)).toBe("conforms");
+});
