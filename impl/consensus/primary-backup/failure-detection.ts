@@ -1,5 +1,5 @@
 // Decides when a view must change. The view server's leader notices nodes that are down or whose
-// disks have stalled. Only the primary can notice that its own link to the backup is broken.
+// disks have stalled. Only the primary can notice that its own links are broken.
 import { isReceivingSnapshot } from "../../kit/log/snapshots.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { sendSignOfLife } from "../raft/replication.ts";
@@ -106,9 +106,39 @@ export const watchBackup = (node: ServerNode): void => {
   }
 };
 
+/**
+ * Runs at each `watch` timer. A primary that hears only a few nodes may still hear the view server's
+ * leader, and so seem healthy. No request of the others reaches it, so it gives up its role.
+ */
+export const watchMajority = (node: ServerNode): void => {
+  const { state, config, self } = node;
+  const { number, primary } = state.view;
+  const { leader } = state.views;
+  const isPrimary = primary === self && number === getViewServerState(state).view.number;
+  // Of three nodes, any two are a majority. The view server's leader steps down if it lacks one.
+  if (!isPrimary || config.nodes.length <= 3 || leader === null || leader === self) {
+    delete state.majoritySilence;
+    return;
+  }
+  state.majoritySilence ??= { ticks: 0, responders: [] };
+  const timeouts = toTimeouts(node, ++state.majoritySilence.ticks);
+  const others = config.nodes.filter((id) => id !== self);
+  if (timeouts > TIMEOUTS_BEFORE_PROBING + MAX_STALLED_TIMEOUTS) {
+    requestView(node, others);
+    state.majoritySilence = undefined;
+  } else if (timeouts > TIMEOUTS_BEFORE_PROBING) {
+    for (const id of others) node.send(id, PROBE, { early: true });
+  }
+};
+
 /** Notes that a node has answered the primary, so that its disk and both links work. */
-export const recordResponse = ({ state }: ServerNode, from: string): void => {
-  const { backupSilence } = state;
+export const recordResponse = ({ state, config }: ServerNode, from: string): void => {
+  const { backupSilence, majoritySilence } = state;
+  if (majoritySilence !== undefined && !majoritySilence.responders.includes(from)) {
+    majoritySilence.responders.push(from);
+    if (majoritySilence.responders.length + 1 > config.nodes.length / 2)
+      state.majoritySilence = undefined;
+  }
   if (backupSilence === undefined) return;
   if (from === state.view.backup) state.backupSilence = undefined;
   else if (!backupSilence.responders.includes(from)) backupSilence.responders.push(from);

@@ -49,6 +49,7 @@ import {
   recordResponse,
   reportAliveDuringTransfer,
   watchBackup,
+  watchMajority,
 } from "./failure-detection.ts";
 import {
   acceptRequest,
@@ -237,6 +238,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           reportAliveDuringTransfer(node);
           detectFailures(node);
           watchBackup(node);
+          watchMajority(node);
           advancePrimary(node);
           expireRequests(node);
           resendRequests(node);

@@ -107,6 +107,8 @@ export interface ServerState {
   next: number;
   /** The `watch` timers for which the backup has owed an answer, and the spares that gave one. */
   backupSilence?: { ticks: number; readonly responders: string[] } | undefined;
+  /** The same since a majority has last answered the primary. */
+  majoritySilence?: { ticks: number; readonly responders: string[] } | undefined;
 }
 
 export type ServerNode = Node<ReturnType<typeof createPrimaryBackupSchema>, ServerState>;

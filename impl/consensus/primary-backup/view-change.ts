@@ -27,6 +27,7 @@ export const resetForView = (state: ServerState): void => {
   state.resentUpTo = null;
   state.next = done + 1;
   delete state.backupSilence;
+  delete state.majoritySilence;
 };
 
 /** Enters the view server's latest view. A backup waits to get it with the primary's state. */

@@ -192,6 +192,23 @@ describe("primary-backup, when a spare leads the view server,", () => {
     },
   );
 
+  test.each([
+    ["the spare", "ba ca da"],
+    ["its backup", "ca da ea"],
+  ])("replaces an idle primary that hears only %s", (heard, links) => {
+    const { cut, run, send, stateOf, expectWrite } = startWithSpareLeading("abcde");
+    // The view server replaces a primary that is silent, but this one keeps answering its leader.
+    if (heard === "its backup") {
+      const message = { type: "TimeoutNow", term: stateOf("e").views.currentTerm };
+      send("e", "b", { type: "views", of: 0, message });
+      run(200);
+    }
+    cut(links);
+    expectWrite("c");
+    run(8_000);
+    expect(stateOf("c").views.machine.view).toMatchObject({ number: 2, primary: "b" });
+  });
+
   test("renews the view of a restarted primary, although that spare reaches only spares", () => {
     const { cut, start, run, expectWrite } = startWithSpareLeading("abcde");
     cut("ea ae eb be");

@@ -29,9 +29,19 @@ const releasesOutdatedAnswer = (step: ObservedStep<Types>): boolean => {
 
 test("the plan accepts the answer 'forgotten' that a stalled disk holds back until it is outdated", () => {
   const seed = 314_176_596_944;
+  const protocol = primaryBackup(keyValue);
+  // Such a run is rare, and the primary's probes for a majority would turn this one into another.
+  const withoutProbes = mutate(protocol, {
+    expire: {
+      watch: (node, timer) => {
+        delete node.state.majoritySilence;
+        protocol.expire.watch(node, timer);
+      },
+    },
+  });
   let hasOutdatedAnswer = false;
   const { outcome, failure } = runSetup(
-    createPrimaryBackupPlan().setups.supervised(6),
+    createPrimaryBackupPlan(withoutProbes).setups.supervised(6),
     { seed, profile: seed, tolerance: true, version: 7, freezes: true },
     {
       onStep: (step) => {
