@@ -10,8 +10,12 @@ const MAX_REFUSED_MESSAGES = 4;
 const MIN_FOLDED_STEPS = 2;
 
 /** Qualifies a property in the `holds` row. */
-export const describeRecoveryScope = (hasOtherBounds = false): string =>
-  `if faults end within the bound${hasOtherBounds ? ", in runs that stay within the other bounds" : ""}`;
+export const describeRecoveryScope = (hasOtherBounds = false, limits?: readonly string[]): string =>
+  [
+    "if faults end within the bound",
+    ...(hasOtherBounds ? ["in runs that stay within the other bounds"] : []),
+    ...(limits ? [escapeControlCharacters(`given the limit on ${limits.join(" and ")}`)] : []),
+  ].join(", ");
 
 /** Says how high the terms may rise, and what is not checked there. */
 export const buildRecoveryRow = ({ properties }: Result): Row => {

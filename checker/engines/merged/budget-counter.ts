@@ -18,6 +18,8 @@ const STATES_BETWEEN_PAUSES = 256;
 /** For each part of the pattern, a state has one word, with a bit for each candidate that may have got so far. */
 const PARTS = 4;
 const UNFAIR = -1;
+/** A spec may rightly allow only a few requests, so what they count is no budget. */
+const REQUEST = -2;
 const MAX_CANDIDATES_OF_COUNTER = 32;
 
 /** A number that moves in one direction. A countdown is read as its negative, so that it rises too. */
@@ -151,7 +153,7 @@ export class BudgetCounter {
         state,
         before,
         rows[state],
-        isFair ? instance.action : UNFAIR,
+        this.#classify(instance.action, isFair),
       );
       yield;
     }
@@ -210,7 +212,7 @@ export class BudgetCounter {
           target,
           rows[state],
           rows[target],
-          constraints.length > 0 ? instance.action : UNFAIR,
+          this.#classify(instance.action, constraints.length > 0),
         );
         if (hasGrown && isOpen[target] === 0) open.push(target);
         if (hasGrown) isOpen[target] = 1;
@@ -219,6 +221,11 @@ export class BudgetCounter {
       const at = PARTS * this.#sources.add(merged.table.copy(state));
       for (let i = 0; i < PARTS; i++) this.#kept[at + i] |= parts[PARTS * state + i];
     }
+  }
+
+  #classify(action: number, isFair: boolean): number {
+    if (isFair) return action;
+    return this.#context.model.actions[action].role === "request" ? REQUEST : UNFAIR;
   }
 
   /** Continues the patterns of one state in its successor. Returns whether that has added anything. */
@@ -239,7 +246,8 @@ export class BudgetCounter {
       else if (after[i] > before[i] && Number.isFinite(before[i] + after[i])) used |= 1 << i;
     }
     // What a retry itself moves is no budget, because a backoff may rightly stop growing.
-    if (fairAction !== UNFAIR)
+    if (fairAction === REQUEST) used = 0;
+    else if (fairAction !== UNFAIR)
       used = (used & (this.#retryBits | ~endsRound)) | this.#actionBits[fairAction];
     let [reached, added] = [-1, 0];
     for (let i = 0; i < PARTS; i++) {

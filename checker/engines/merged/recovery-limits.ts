@@ -4,7 +4,7 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { listAllNumbers } from "../../model/state/size-fields.ts";
 import type { CalmGraph } from "../real/calm-graph.ts";
 import { type LimitedRace, LimitedRaces, type StateNumbers } from "../real/limited-races.ts";
-import { findGoalNumbers, isRealLimit } from "../real/real-limits.ts";
+import { findGoalNumbers, isRealLimit, mayAssumeLimits } from "../real/real-limits.ts";
 import { type NumberLimit, RetryEvidence } from "../real/retry-evidence.ts";
 import { findRoundLimit } from "../real/round-steps.ts";
 import type { RiseLog } from "../real/terms.ts";
@@ -13,20 +13,28 @@ import type { StageContext } from "./recovery-stage.ts";
 import * as text from "./recovery-text.ts";
 import { type InnerNumbers, RiseCounter } from "./rise-counter.ts";
 import type { StepGraph } from "./step-graph.ts";
-import { findStoppedClock } from "./stopped-clocks.ts";
+import { listStoppedClocks, type StoppedClock } from "./stopped-clocks.ts";
 
 export class RecoveryLimits {
   readonly evidence: RetryEvidence;
   readonly #context: StageContext;
   readonly #inner: StepGraph;
+  readonly #met: Uint8Array;
   readonly #numbers: InnerNumbers;
   readonly #calm: CalmGraph;
   readonly #all: StateNumbers;
   readonly #races: LimitedRaces;
   #race: { readonly found: LimitedRace | undefined } | undefined;
 
-  /** `inner` is the graph within the bound. */
-  constructor(context: StageContext, inner: StepGraph, numbers: InnerNumbers, calm: CalmGraph) {
+  /** `inner` is the graph within the bound, and `met` is 1 for its states in which the goal holds. */
+  constructor(
+    context: StageContext,
+    inner: StepGraph,
+    met: Uint8Array,
+    numbers: InnerNumbers,
+    calm: CalmGraph,
+  ) {
+    this.#met = met;
     this.evidence = new RetryEvidence(calm, numbers.terms);
     this.#context = context;
     this.#inner = inner;
@@ -50,10 +58,20 @@ export class RecoveryLimits {
   *findObstacle(log: RiseLog, patterns: RoundPatterns): Generator<void, string | undefined> {
     const term = this.#all.terms.find(({ name }) => isRealLimit(this.#context.model, name));
     if (term !== undefined) return text.describeLimitedTerm(term);
+    const clocks = yield* listStoppedClocks(this.#context, this.#inner, this.#numbers, this.#met);
+    const isCounted = ({ number }: StoppedClock) =>
+      this.#all.work.some(({ name }) => name === number);
+    const uncounted = clocks.filter((clock) => !clock.isWork || !isCounted(clock));
+    const stopped = uncounted.find(({ isWork, number }) => !isWork || !this.#assume(number));
+    if (stopped !== undefined) return text.describeStoppedClock(stopped);
+    const obstacle = yield* this.#findLimitOfRetries(log, patterns);
+    // If retries stop too, then what has looked like work is most likely their clock.
+    return obstacle && uncounted.length > 0 ? text.describeStoppedClock(uncounted[0]) : obstacle;
+  }
+
+  *#findLimitOfRetries(log: RiseLog, patterns: RoundPatterns): Generator<void, string | undefined> {
     const { actions } = patterns;
     const budgets = patterns.budgets.filter(({ field }) => !this.#mayStop(field));
-    const clock = yield* findStoppedClock(this.#context, this.#inner, this.#numbers);
-    if (clock !== undefined) return text.describeStoppedClock(clock);
     const limit = yield* this.evidence.findLimit(log);
     if (limit !== undefined) return text.describeLimit(limit);
     for (const { field, direction, furthest } of budgets.filter((one) => !one.includesRetries)) {
@@ -74,9 +92,17 @@ export class RecoveryLimits {
     }
     const hasRetries = log.fields.some((field) => log.listRetries(field).length > 0);
     const other = hasRetries ? undefined : yield* this.#findOtherLimit();
-    if (other !== undefined) return text.describeOtherLimit(other);
+    if (other !== undefined && !this.#assume(other.field.name))
+      return text.describeOtherLimit(other);
     const race = yield* this.#findLimitedRace();
     return race && text.describeLimitedRace(race);
+  }
+
+  /** Lets the pass rest on the limit of a number. Returns false if the instance forbids that. */
+  #assume(name: string): boolean {
+    if (!mayAssumeLimits(this.#context.model)) return false;
+    this.#races.assumedLimits.add(name);
+    return true;
   }
 
   #mayStop({ name }: NumberField): boolean {

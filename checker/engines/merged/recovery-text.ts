@@ -87,7 +87,7 @@ export const describeOverflow = (
 const IF_IT_GIVES_UP =
   "If the real system gives up there too, say so: keep the limit, remove faultsWithin, and let the goal also hold once it has given up";
 
-const offerRealLimit = ({ name }: NumberField): string =>
+const offerRealLimit = ({ name }: Pick<NumberField, "name">): string =>
   `Only if the real system has the same limit, as an upload has a last chunk, add realLimits: ["${name}"] to the options of the instance`;
 
 const describeGuard = ({ guard }: Pick<NumberLimit, "guard">): string =>
@@ -115,7 +115,7 @@ export const describeRoundLimit = (limit: NumberLimit): string =>
   `the rounds that fail repeat ${limit.action}, which stops once ${limit.field.name} is above ${limit.end}${describeGuard(limit)}, and the recovery may get there. Such a limit would also end a livelock. Remove it, and leave room in the types. ${IF_IT_GIVES_UP}`;
 
 export const describeStoppedClock = ({ action, number, value }: StoppedClock): string =>
-  `${action} stops for good at ${number} = ${value}. No deadline passes after that, which would also end a livelock. To check liveness, replace that clock by actions with role: "timeout", or by timers`;
+  `${action} stops for good at ${number} = ${value}, which would also end a livelock. If that is a clock, no deadline passes afterward, so replace it by actions with role: "timeout", or by timers. ${offerRealLimit({ name: number })}`;
 
 export const describeLateRise = (rise: number): string =>
   `after the recovery, one request or timeout may make the term rise by ${rise} without reaching the goal, until its type ends, and ${NO_REAL_RUN}. Widen that type. If no width is enough, this may be a livelock`;

@@ -1,7 +1,7 @@
 // Finds a clock that a guard stops, such as `tick` with the guard `now < 6` and the effect `now++`.
 //
 // From then on no deadline passes. That could be what ends a duel, or keeps a lease that is never renewed, so it
-// gives no pass.
+// gives no pass. A worker that counts its chunks looks the same, but only its last step can lead to the goal.
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
@@ -21,14 +21,18 @@ export interface StoppedClock {
   readonly action: string;
   readonly number: string;
   readonly value: number;
+  /** Whether the goal is only ever reached at that value. */
+  readonly isWork: boolean;
 }
 
-/** `graph` is the one within the bound. */
-export function* findStoppedClock(
+/** `graph` is the one within the bound, and `met` is 1 for its states in which the goal holds. */
+export function* listStoppedClocks(
   context: StageContext,
   graph: StepGraph,
   { terms }: InnerNumbers,
-): Generator<void, StoppedClock | undefined> {
+  met: Uint8Array,
+): Generator<void, StoppedClock[]> {
+  const clocks: StoppedClock[] = [];
   const { model, steps } = context;
   const decode = (state: number) => steps.toRealState(graph.merged.table.copy(state));
   const leaves = listLeaves(steps.variables);
@@ -56,10 +60,32 @@ export function* findStoppedClock(
         ({ value }) => typeof value === "number" || Array.isArray(value),
       );
       if (new Set(counters.map(({ path }) => path.join())).size > 1) continue;
-      return { action: action.name, number: leaf.group, value: Number(leaf.read(decode(last))) };
+      const value = Number(leaf.read(decode(last)));
+      const isStopped = (state: number) => leaf.read(decode(state)) === value;
+      const isWork = !action.clock && (yield* reachesGoalOnlyWhere(graph, met, isStopped));
+      clocks.push({ action: action.name, number: leaf.group, value, isWork });
     }
   }
-  return undefined;
+  return clocks;
+}
+
+/** Whether some steps reach the goal, and all of them lead to such a state. */
+function* reachesGoalOnlyWhere(
+  graph: StepGraph,
+  met: Uint8Array,
+  isWanted: (state: number) => boolean,
+): Generator<void, boolean> {
+  const targets = new Set<number>();
+  for (let state = 0; state < graph.states; state++) {
+    if (state % STATES_BETWEEN_PAUSES === 0) yield;
+    if (met[state] === 1) continue;
+    for (const target of graph.listEdges(state).map((edge) => graph.targets[edge])) {
+      if (target === CUT || met[target] !== 1 || targets.has(target)) continue;
+      if (!isWanted(target)) return false;
+      targets.add(target);
+    }
+  }
+  return targets.size > 0;
 }
 
 const getKey = ({ schema, read }: StateLeaf, state: PlainState): string =>

@@ -9,21 +9,24 @@
 
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import { isActionEnabled } from "../../model/semantics/step.ts";
+import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
 import { describeCondition, listGuardReads } from "../../trace/explain/failed-guard.ts";
 import {
   type CalmGraph,
   type CalmStep,
+  isPossible,
   isTimeout,
   listPositions,
   type Position,
 } from "./calm-graph.ts";
 import { type Lap, Laps, type Stop } from "./laps.ts";
-import { type GoalNumbers, isRealLimit } from "./real-limits.ts";
+import { type GoalNumbers, isRealLimit, mayAssumeLimits } from "./real-limits.ts";
 import { quoteGuard } from "./retry-evidence.ts";
 import { isPathTo } from "./terms.ts";
 
 const MAX_STATES_TO_GOAL = 300;
+const MAX_STATES_TO_REFILL = 100;
 /** On the way to the goal, one state in this many is settled, so that a timeout may fire. */
 const STATES_PER_SETTLING = 24;
 
@@ -105,6 +108,11 @@ export class LimitedRaces {
         this.assumedLimits.add(field.name);
       return undefined;
     }
+    const mayBeRefilled = counters.includes(field) && mayAssumeLimits(graph.model);
+    if (mayBeRefilled && (yield* this.#isRefilled(counters, lap, stop.at))) {
+      this.assumedLimits.add(field.name);
+      return undefined;
+    }
     const mover = positions
       .slice(1)
       .find((at) => this.#laps.listMoved(at.previous!, at).includes(field))!;
@@ -141,6 +149,37 @@ export class LimitedRaces {
       }
     }
     return false;
+  }
+
+  /**
+   * A count of quick retries that each timeout sets back keeps no search finite, so it belongs to the design. The lap
+   * may also use up what a fault has left behind, such as stale connections.
+   */
+  *#isRefilled(counters: NumberField[], lap: Lap, last: Position): Generator<void, boolean> {
+    const graph = this.#graph;
+    const leaves = listLeaves(graph.model.variables);
+    const isRefill = (field: NumberField, at: Position, next: Position) => {
+      const direction = this.#laps.read(lap.end, field) - this.#laps.read(lap.start, field);
+      const measure = ({ read }: StateLeaf) =>
+        direction * (Number(read(graph.decode(next))) - Number(read(graph.decode(at))));
+      return leaves.some((leaf) => leaf.group === field.name && measure(leaf) < 0);
+    };
+    const [byTimeout, byFault] = [new Set<NumberField>(), new Set<NumberField>()];
+    const open = [last];
+    const seen = new Set([last.state]);
+    for (let count = 0; count < Math.min(open.length, MAX_STATES_TO_REFILL); count++, yield) {
+      const at = open[count];
+      for (const step of graph.listSteps(at).filter(isPossible)) {
+        const next = graph.moveTo(at, step.target);
+        for (const field of counters.filter((one) => isRefill(one, at, next))) {
+          if (isTimeout(step)) byTimeout.add(field);
+          if (step.type === "fault") byFault.add(field);
+        }
+        if (!seen.has(next.state)) open.push(next);
+        seen.add(next.state);
+      }
+    }
+    return byTimeout.size > 0 && counters.every((one) => byTimeout.has(one) || byFault.has(one));
   }
 
   /** A lap may miss the goal only because it keeps resetting a timer, as the heartbeats of a stuck leader do. */

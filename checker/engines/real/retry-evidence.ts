@@ -10,10 +10,12 @@
 //
 // So for each step that can raise a term again and again, retry-walks.ts must find a real run in which it
 //
-// 1. raises the term from above the highest value of the recovery,
+// 1. raises the term from the highest value of the recovery, or from above it if some step adds more than one,
 // 2. uses nothing up: between two of its steps no other number or list changes, or else it takes more steps than in
 //    any run of the proof, and
 // 3. leaves out no single term on the way, as with the guard `term !== 3`.
+//
+// A run may start with a higher term if the faults run out first (raised-starts.ts).
 //
 // Walks that miss such a run can only cost a proof. This is a safeguard, and no part of the theorem, which is about
 // the spec as it is written.
@@ -90,6 +92,10 @@ export class RetryEvidence {
         const end = yield* this.requireValue(field, Math.max(...raiser.to), raiser);
         if (end !== undefined) return end;
       }
+      for (const raiser of log.listSecondAttempts(field)) {
+        const end = yield* this.#requireOwnHeight(log, raiser);
+        if (end !== undefined) return end;
+      }
       const limit = yield* this.requireCounts(log, field, true);
       if (limit !== undefined) return limit;
       for (const raiser of log.listSources(field).filter(hasSeveralResults)) {
@@ -129,13 +135,36 @@ export class RetryEvidence {
     const { field } = raiser;
     if (unionOf(log.select(field, raiser.action), "to").size < 2) return undefined;
     const wanted = hasSeveralResults(raiser) ? raiser : undefined;
-    const height = log.getHighest(field) + 1;
+    // A limit on the next value may stop a large step at a value from which a small one still goes on.
+    const hasUnitSteps = log.select(field).every(({ maxRise }) => maxRise === 1);
+    const height = log.getHighest(field) + (hasUnitSteps ? 0 : 1);
     const listSeen = () => this.#walks.seen.select(field, wanted?.action);
     const isSeen = () => Math.max(...unionOf(listSeen(), "from")) >= height;
     const key = `${wanted?.action} ${field.name} from ${height}`;
     if (yield* this.#walkUntil(isSeen, { field, raiser: wanted, height }, key)) return undefined;
     const reached = unionOf(this.#walks.seen.select(field, raiser.action), "to");
     return this.#describeStop(raiser, Math.max(...(reached.size > 0 ? reached : raiser.to)));
+  }
+
+  /**
+   * Rule 1 for a process's own term. Under the guard `ballot[p] < 2`, a proposer may retry only once, but from any
+   * height, because its rival can go on meanwhile. A process that has been outbid is below the highest value.
+   */
+  *#requireOwnHeight(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
+    const { field, action } = raiser;
+    const { seen, replaced } = this.#walks;
+    if (this.#graph.model.actions[action!].role === "timeout") return undefined;
+    const anyProcess = seen.getRaiser({ field, action, process: undefined });
+    if (!replaced.has(anyProcess)) replaced.set(anyProcess, Number.NEGATIVE_INFINITY);
+    const height = log.getHighest(field);
+    const wanted = field.name.includes("[]") ? height - 1 : height;
+    const isSeen = () => replaced.get(anyProcess)! >= wanted;
+    const key = `${action} ${field.name} replaces ${height}`;
+    if (yield* this.#walkUntil(isSeen, { field, raiser, height }, key)) return undefined;
+    // A step that only ever replaces the initial value is the first attempt of a process that starts late.
+    const initial = Math.max(0, Math.min(...unionOf(log.select(field), "from")));
+    const highest = replaced.get(anyProcess)!;
+    return highest > initial ? this.#describeStop(raiser, highest + 1) : undefined;
   }
 
   /**
@@ -219,6 +248,7 @@ export class RetryEvidence {
   *#walkUntil(isSeen: () => boolean, aim: WalkAim, key: string): Generator<void, boolean> {
     let best = Number.NEGATIVE_INFINITY;
     for (let left = MAX_WALKS_WITHOUT_PROGRESS; !isSeen(); left--) {
+      if (left === 0 && this.#walks.allowRaisedStarts(aim)) left = MAX_WALKS_WITHOUT_PROGRESS;
       if (left === 0) this.#missed.add(key);
       if (this.#missed.has(key)) return false;
       yield* this.#walks.walk(aim);

@@ -16,6 +16,7 @@ import { getValueKey } from "../../model/state/state-key.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
+import { listRaisedStarts } from "./raised-starts.ts";
 import { isRealLimit } from "./real-limits.ts";
 import { identifyProcess, isInMessage, type Raiser, RiseLog } from "./terms.ts";
 
@@ -62,7 +63,10 @@ export class RetryWalks {
   readonly lastSteps = new Map<Raiser, { readonly end: WalkEnd; readonly step: CalmStep }>();
   /** The raisers that have taken two steps in one run, and left all counters as they were. */
   readonly cycling = new Set<Raiser>();
+  /** For each raiser that is entered here, the highest value that its steps have replaced. */
+  readonly replaced = new Map<Raiser, number>();
   readonly #graph: CalmGraph;
+  readonly #leaves: readonly StateLeaf[];
   readonly #counters: readonly StateLeaf[];
   readonly #counterKeys: string[] = [];
   readonly #random = createRandom(1, 0);
@@ -70,10 +74,12 @@ export class RetryWalks {
   readonly #processes = new WeakMap<CalmStep, string>();
   /** The places to start from: for a number by its value, and for a raiser by its count of rises. */
   readonly #starts = new Map<NumberField | Raiser, Map<number, WalkEnd[]>>();
+  readonly #raisedStarts = new Map<NumberField, readonly number[]>();
 
   constructor(graph: CalmGraph, fields: readonly NumberField[]) {
     this.seen = new RiseLog(fields);
     this.#graph = graph;
+    this.#leaves = listLeaves(graph.model.variables);
     this.#counters = listCounters(graph.model, fields);
   }
 
@@ -109,6 +115,14 @@ export class RetryWalks {
       yield;
     }
     return states;
+  }
+
+  /** Lets later walks to a height also start with a higher number. Returns whether that is new, and possible. */
+  allowRaisedStarts({ field, height }: WalkAim): boolean {
+    if (height === undefined || this.#raisedStarts.has(field)) return false;
+    const starts = listRaisedStarts(this.#graph, field, height);
+    this.#raisedStarts.set(field, starts);
+    return starts.length > 0;
   }
 
   /** Returns the most rises of the wanted raiser, or else how near it and all others have come to the wanted value. */
@@ -162,8 +176,11 @@ export class RetryWalks {
     return this.#pick(some.filter((step) => step.action === action));
   }
 
-  /** Most walks start as near to their aim as any has come. That may be a dead end, so others start lower. */
+  /** Most walks start as near to their aim as a walk has come. That may be a dead end, so others start lower. */
   #pickStart({ field, raiser, height }: WalkAim): WalkEnd {
+    const raised = (height !== undefined && this.#raisedStarts.get(field)) || [];
+    if (raised.length > 0 && this.#isOneIn(4))
+      return { state: this.#pick(raised), rises: new Map() };
     // The highest terms may all come from runs in which the wanted process has stopped.
     const isOwn = raiser && (height === undefined || this.#isOneIn(2));
     const owner = isOwn ? this.seen.getRaiser(raiser) : field;
@@ -193,6 +210,7 @@ export class RetryWalks {
       for (const raiser of this.#addRise(this.seen, step, field, before[i], after[i])) {
         // A term that has fallen may be adopted again, which takes none of the tries that a limit counts.
         if (raiser.createsValues && isInMessage(step.args, after[i])) continue;
+        if (this.replaced.has(raiser)) this.#noteReplaced(raiser, at, step);
         const earlier = rises.get(raiser) ?? [];
         const count = earlier.length + 1;
         rises.set(raiser, [...earlier, step.target]);
@@ -231,12 +249,28 @@ export class RetryWalks {
     levels.set(level, all.slice(0, MAX_STARTS_OF_LEVEL));
   }
 
-  #readAfterCut(at: WalkEnd, { action, args }: CalmStep): readonly number[] {
+  #noteReplaced(raiser: Raiser, at: WalkEnd, step: CalmStep): void {
+    const [before, after] = [this.#graph.decode(at), this.#decodeAfter(at, step)];
+    const [values] = runWithoutLimits(() =>
+      this.#leaves
+        .filter(({ group, read }) => group === raiser.field.name && read(before) !== read(after))
+        .map(({ read }) => Number(read(before))),
+    );
+    this.replaced.set(raiser, Math.max(this.replaced.get(raiser)!, ...values));
+  }
+
+  #readAfterCut(at: WalkEnd, step: CalmStep): readonly number[] {
+    const after = this.#decodeAfter(at, step);
+    return runWithoutLimits(() => this.#measure(after))[0];
+  }
+
+  /** The result may not fit the types. */
+  #decodeAfter(at: WalkEnd, { action, args, target }: CalmStep): PlainState {
+    if (target !== CUT) return this.#graph.decode({ state: target });
     const { model } = this.#graph;
     const before = this.#graph.decode(at);
     const result = ignoreSpecErrors(() => applyOrCut(model, model.actions[action], before, args));
-    const after = result instanceof CutStep ? result.after : (result ?? before);
-    return runWithoutLimits(() => this.#measure(after))[0];
+    return result instanceof CutStep ? result.after : (result ?? before);
   }
 
   #read(state: number, field: NumberField): number {

@@ -103,6 +103,8 @@ export class RisingRuns {
       this.#pass = pass;
       this.#roundStarts.clear();
       for (const start of starts.slice(0, pass.maxStarts)) {
+        // A start near the end of the type has too few rounds left to show anything, and must not hide them from others.
+        if (!isThorough) this.#roundStarts.clear();
         const found = yield* this.#searchFrom(start);
         if (found !== undefined)
           return pass === PASSES[0] ? yield* this.#shrink(start, found) : found;

@@ -65,6 +65,8 @@ export function* findRoundLimit(
     const isBlind = ({ highest, blindSteps }: Reader) =>
       !Number.isFinite(highest) && (blindSteps >= MAX_BLIND_STEPS || count >= MAX_BLIND_WALKS);
     open = open.filter((reader) => reader.highest < value && !isBlind(reader));
+    if (left === 1 && walks.allowRaisedStarts({ field, height: value }))
+      left = MAX_WALKS_WITHOUT_PROGRESS;
   }
   const [stopped] = open;
   if (stopped === undefined) return undefined;

@@ -54,6 +54,8 @@ export interface Raiser {
   /** The highest values before its steps, and after them. */
   readonly from: Set<number>;
   readonly to: Set<number>;
+  /** The most that one of them has added. */
+  maxRise: number;
   /** The most of its steps in one run. It is infinite if the number can fall again. */
   times: number;
   /** Whether it may take two steps without a fault between them. */
@@ -100,6 +102,7 @@ export class RiseLog {
     const key = `${action} ${field.name} ${process}`;
     if (!this.raisers.has(key)) {
       const empty = {
+        maxRise: 0,
         times: 0,
         repeats: false,
         isFair: false,
@@ -128,6 +131,7 @@ export class RiseLog {
       const raiser = this.getRaiser({ ...owner, field });
       raiser.from.add(from);
       raiser.to.add(to);
+      raiser.maxRise = Math.max(raiser.maxRise, to - from);
       raiser.isFair ||= isFair;
       raiser.createsValues ||= !isAdopted;
       raiser.outbids ||= !isAdopted && isInMessage(step.args, from);
@@ -147,6 +151,16 @@ export class RiseLog {
   listSources(field: NumberField): Raiser[] {
     const all = this.select(field);
     return all.some((one) => one.createsValues) ? all.filter((one) => one.createsValues) : all;
+  }
+
+  /** Lists the fair steps of processes that come only after another action may have raised the number. */
+  listSecondAttempts(field: NumberField): Raiser[] {
+    const sources = this.listSources(field);
+    const follows = (raiser: Raiser, first: Raiser) =>
+      first.action !== raiser.action && Math.min(...first.to) <= Math.min(...raiser.from);
+    return sources.filter(
+      (one) => one.isFair && one.process !== "" && sources.some((first) => follows(one, first)),
+    );
   }
 
   /** Lists those that a run without faults may repeat. */

@@ -2,10 +2,25 @@ import { describe, expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { resultText } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, eventually, mapOf, oneOf, range } from "../../../../specs/language/index.ts";
+import {
+  boolean,
+  eventually,
+  infinitelyOften,
+  mapOf,
+  oneOf,
+  range,
+} from "../../../../specs/language/index.ts";
 import { buildDuel, type Duel } from "./limited-duel.ts";
 import { always, step } from "./liveness-traps.ts";
-import { buildTermDesign, fault, finish, isOpen, nextTerm, timeout } from "./recovery-traps.ts";
+import {
+  buildTermDesign,
+  fault,
+  finish,
+  isOpen,
+  nextTerm,
+  request,
+  timeout,
+} from "./recovery-traps.ts";
 
 const checkMerged = (instance: Untyped) => checkWithoutAudits(instance, { engine: "merged" });
 
@@ -31,6 +46,19 @@ describe("a duel of proposers that a limit ends", () => {
       "with two acceptors",
       { boundsEpoch: true, mayHurry: isLow, retriesInHandler: true, acceptors: 2 },
       /until giveWay stops/,
+    ],
+    [
+      "on a proposer's own ballot, which allows one retry",
+      { mayHurry: (s, p) => s.proposer[p].ballot < 2 },
+      /retry stops raising proposer\[\]\.ballot at 2, where its guard is false/,
+    ],
+    [
+      "as low as the bound, in a handler",
+      {
+        mayHurry: (s) => s.proposer.p.ballot < 3 && s.proposer.q.ballot < 3,
+        retriesInHandler: true,
+      },
+      /giveWay stops raising proposer\[\]\.ballot/,
     ],
     ["of one retry", ONCE, /until retry stops at proposer\[\]\.tries = 1/],
     [
@@ -193,6 +221,141 @@ describe("steps that repeat until a number stops them", () => {
       const { verdict, message } = await checkMerged(build(upload, {}, { realLimits: ["copy"] }));
       expect(verdict).toBe("error");
       expect(message).toContain('unknown number "copy"; the numbers are term, copied');
+    });
+  });
+});
+
+describe("a correct design whose limit ends no retries", () => {
+  const build = (members: object, options = {}) =>
+    buildTermDesign({ options, parts: () => members as Untyped });
+  const listLimits = async (instance: Untyped) => {
+    const result = await checkMerged(instance);
+    expect(result.verdict, resultText(result)).toBe("verified");
+    const { limits = [] } = result.properties.served.recovery!;
+    expect(/holds .*given the limit on (\w+)/.exec(resultText(result))?.slice(1) ?? []).toEqual(
+      limits,
+    );
+    return limits;
+  };
+  const elect = timeout(isOpen, (s) => [nextTerm(s), finish(s)]);
+
+  test("passes quietly if a budget of crashes keeps the term from rising further", async () => {
+    const crash = fault(
+      (s) => s.done && s.crashes < 2,
+      (s) => [s.crashes++, (s.done = false)],
+    );
+    const design = build({
+      state: { crashes: range(0, 2) },
+      init: { crashes: 0 },
+      actions: { elect, crash },
+      liveness: { served: infinitelyOften((s: Untyped) => s.done) },
+    });
+    expect(await listLimits(design)).toEqual([]);
+  });
+
+  test("passes quietly if it gives up only in a term that no recovery reaches", async () => {
+    const actions = {
+      call: timeout(isOpen, (s) => (s.term < 3 ? [nextTerm(s), (s.flag = true)] : finish(s))),
+      lose: fault(always, (s) => (s.flag = false)),
+      answer: step((s) => s.flag, finish),
+    };
+    expect(await listLimits(build({ actions }))).toEqual([]);
+  });
+
+  test("passes if each of a few requests takes a term, and names their limit", async () => {
+    const design = build({
+      state: { submitted: range(0, 3), queued: range(0, 2) },
+      init: { submitted: 0, queued: 0 },
+      actions: {
+        submit: request(
+          (s) => s.queued < 2 && s.submitted < 3,
+          (s) => [s.submitted++, s.queued++],
+        ),
+        join: timeout(
+          (s) => !s.flag && s.queued > 0,
+          (s) => [nextTerm(s), (s.flag = true)],
+        ),
+        work: step(
+          (s) => s.flag && s.queued > 0,
+          (s) => [s.queued--, (s.flag = false)],
+        ),
+        evict: fault(always, (s) => (s.flag = false)),
+      },
+      liveness: { served: infinitelyOften((s: Untyped) => s.queued === 0) },
+    });
+    expect(await listLimits(design)).toEqual(["submitted"]);
+  });
+
+  /** A client dials again at once, twice after each timeout. Each failure discards a stale socket. */
+  const RECONNECT = {
+    state: { retries: range(0, 2), stale: range(0, 2) },
+    init: { retries: 0, stale: 0 },
+    actions: {
+      dial: timeout(
+        (s) => isOpen(s) && !s.flag,
+        (s) => [nextTerm(s), (s.flag = true), (s.retries = 0)],
+      ),
+      connect: step(
+        (s) => isOpen(s) && s.flag,
+        (s) => {
+          if (s.stale === 0) return finish(s);
+          s.stale--;
+          return s.retries < 2 ? [nextTerm(s), s.retries++] : (s.flag = false);
+        },
+      ),
+      outage: fault(isOpen, (s) => (s.stale = 2)),
+    },
+  };
+  /** Only a restart takes a term, and a follower needs five steps to catch up. */
+  const CATCH_UP = {
+    state: { copied: range(0, 12) },
+    init: { copied: 0 },
+    actions: {
+      crash: fault(always, (s) => (s.flag = true)),
+      restart: step(
+        (s) => s.flag,
+        (s) => [nextTerm(s), (s.flag = false)],
+        "recovery",
+      ),
+      copy: step(
+        (s) => s.copied < 5,
+        (s) => s.copied++,
+      ),
+      finish: step((s) => s.copied === 5, finish),
+    },
+  };
+
+  /** The same with two actions, so that neither looks like a clock. */
+  const READ_AND_COPY = {
+    ...CATCH_UP,
+    state: { ...CATCH_UP.state, isBusy: boolean },
+    init: { copied: 0, isBusy: false },
+    actions: {
+      ...CATCH_UP.actions,
+      read: timeout(
+        (s) => s.copied < 5,
+        (s) => (s.isBusy = true),
+      ),
+      copy: step(
+        (s) => s.isBusy,
+        (s) => [s.copied++, (s.isBusy = false), (s.done = s.copied === 5)],
+      ),
+    },
+  };
+
+  describe.for([
+    ["a timeout sets its count of quick retries back", RECONNECT, "retries"],
+    ["a step that only counts must run out before the goal", CATCH_UP, "copied"],
+    ["no retry takes a term, and another number counts work", READ_AND_COPY, "copied"],
+  ] as const)("if %s", ([, members, number]) => {
+    test("passes, and names the limit", async () => {
+      expect(await listLimits(build(members))).toEqual([number]);
+    });
+
+    test("is refused if realLimits is given, and lacks that number", async () => {
+      const { verdict, message } = await checkMerged(build(members, { realLimits: [] }));
+      expect(verdict).toBe("incomplete");
+      expect(message).toContain(`realLimits: ["${number}"]`);
     });
   });
 });

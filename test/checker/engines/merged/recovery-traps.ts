@@ -266,6 +266,8 @@ const LEASE = {
 const boundOtherNumber =
   (raise: object) =>
   (isBroken: boolean): Design => ({
+    // Nobody could win this duel early, so it looks like work, which a pass would otherwise just name.
+    options: { realLimits: [] },
     parts: () => ({
       state: { ballot: range(0, 12), isFirstAhead: boolean },
       init: { ballot: 0, isFirstAhead: false },
