@@ -172,7 +172,8 @@ export class LimitedRaces {
       for (const step of graph.listSteps(at).filter(isPossible)) {
         const next = graph.moveTo(at, step.target);
         for (const field of counters.filter((one) => isRefill(one, at, next))) {
-          if (isTimeout(step)) byTimeout.add(field);
+          // A timeout that reaches the goal resets the count as any success would.
+          if (isTimeout(step) && !next.isMet) byTimeout.add(field);
           if (step.type === "fault") byFault.add(field);
         }
         if (!seen.has(next.state)) open.push(next);

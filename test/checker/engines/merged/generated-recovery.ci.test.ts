@@ -145,6 +145,12 @@ test("a term that falls and is adopted again is no evidence of one more try", ()
   expect(verdict, message).toBe("incomplete");
 });
 
+test("a timeout that elects a leader, and so resets a limit, does not make it part of the design", () => {
+  const election = addLimitedDuel(generateElection(3_141_768), 3_141_768, true);
+  const { verdict, message } = search(toInstance(election));
+  expect(verdict, message).toBe("incomplete");
+});
+
 const TUNINGS: Record<string, Partial<MergedTuning>> = {
   "early runs and lower bounds": { headStartWork: 0, startWork: 0 },
   "joint stages": { statesBeforeJoining: 0, minJoinedRounds: 1 },
