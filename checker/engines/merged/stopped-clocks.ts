@@ -116,8 +116,8 @@ function* findLastState(
 ): Generator<void, number | undefined> {
   const times: number[] = [];
   const getTime = (state: number) => (times[state] ??= readTime(state));
-  const tickedAt = new Set<number>();
   let last = 0;
+  const startedAt = new Set<number>();
   for (let state = 0; state < graph.states; state++) {
     if (state % STATES_BETWEEN_PAUSES === 0) yield;
     if (!graph.merged.isWithinBounds(state)) continue;
@@ -125,8 +125,8 @@ function* findLastState(
     for (const edge of graph.listEdges(state).filter((one) => graph.targets[one] !== CUT)) {
       const change = getTime(graph.targets[edge]) - getTime(state);
       if (change < 0) return undefined;
-      if (change > 0 && graph.getMove(edge) === tick) tickedAt.add(getTime(graph.targets[edge]));
+      if (change > 0 && graph.getMove(edge) === tick) startedAt.add(getTime(state));
     }
   }
-  return tickedAt.size >= MIN_TICKS ? last : undefined;
+  return startedAt.size >= MIN_TICKS ? last : undefined;
 }

@@ -49,6 +49,13 @@ export interface LimitedRace {
   readonly isTerm: boolean;
 }
 
+/** A step that moves a counter back. */
+interface Refill {
+  readonly field: NumberField;
+  readonly step: CalmStep;
+  readonly end: Position;
+}
+
 export class LimitedRaces {
   /** The numbers that end a lap which may just be work. A pass says that it rests on them. */
   readonly assumedLimits = new Set<string>();
@@ -81,9 +88,7 @@ export class LimitedRaces {
     if (!this.#laps.shifts.keepsOrder(before, after)) return undefined;
 
     const guard = this.#findFalseCondition(stop);
-    const counters = moved.filter(({ schema }) =>
-      this.#terms.every((term) => term.schema !== schema),
-    );
+    const counters = moved.filter((one) => !this.#isTerm(one));
     const isPlainLoop =
       !moves.some(({ step }) => isTimeout(step)) && !moved.some((one) => this.#work.includes(one));
     const isChase = moved.filter((one) => this.#compared.includes(one)).length > 1;
@@ -96,20 +101,18 @@ export class LimitedRaces {
       [...counters, ...moved].find((one) => guard?.reads(one)) ?? counters[0] ?? moved[0];
     const positions = listPositions(end, start);
     const actions = positions.slice(1).map(({ step }) => this.#getAction(step!));
+    const isCounter = counters.includes(field);
+    const hasRequest = moves.some(({ step }) => step.isRequest);
+    const canWin = (hasRequest || !isDuel) && (yield* this.#canWin(start, end, stop.at));
     // A spec may rightly allow only a few requests, but more of them could starve the goal.
-    if (moves.some(({ step }) => step.isRequest)) {
-      if (counters.includes(field) && (yield* this.#canWin(start, end, stop.at)))
-        this.assumedLimits.add(field.name);
+    if (hasRequest && !(isCounter && canWin)) return undefined;
+    const isRace = !hasRequest && (isDuel || canWin);
+    if (!isRace && !hasRequest && !(yield* this.#mayRestOnLimit(field, lap, stop.at)))
       return undefined;
-    }
-    if (!isDuel && !(yield* this.#canWin(start, end, stop.at))) {
-      // A single action is only a timer that runs down. A timeout that stays enabled would end an endless loop too.
-      if (isPlainLoop && new Set(actions).size > 1 && this.#findSteadyTimeouts(positions) === 0n)
-        this.assumedLimits.add(field.name);
-      return undefined;
-    }
-    const mayBeRefilled = counters.includes(field) && mayAssumeLimits(graph.model);
-    if (mayBeRefilled && (yield* this.#isRefilled(counters, lap, stop.at))) {
+    const mayAssume =
+      mayAssumeLimits(graph.model) &&
+      (!isRace || (isCounter && (yield* this.#isRefilled(counters, lap, stop.at))));
+    if (mayAssume) {
       this.assumedLimits.add(field.name);
       return undefined;
     }
@@ -124,6 +127,28 @@ export class LimitedRaces {
       value: this.#laps.read(stop.at, field),
       isTerm: !counters.includes(field),
     };
+  }
+
+  /**
+   * The goal needs all laps, so they may be work, or retries that fail until the spec runs out of ids. Returns whether
+   * a pass must name their limit.
+   */
+  *#mayRestOnLimit(field: NumberField, lap: Lap, last: Position): Generator<void, boolean> {
+    const moved = this.#laps.listMoved(lap.start, lap.end);
+    // What the rounds of a term use up has its own test, which allows for a backoff that stops growing.
+    if (moved.some((one) => this.#isTerm(one) || this.#work.includes(one))) return false;
+    if (!lap.moves.some(({ step }) => isTimeout(step))) {
+      // A single action only runs down a timer, or catches up. A timeout that stays enabled would end an endless loop too.
+      const actions = new Set(lap.moves.map(({ step }) => step.action));
+      return actions.size > 1 && this.#findSteadyTimeouts(listPositions(lap.end, lap.start)) === 0n;
+    }
+    // A count of missed heartbeats is set back once it has done its job.
+    const refills = yield* this.#findRefills([field], lap, last);
+    return refills.every(({ step }) => step.type === "fault");
+  }
+
+  #isTerm({ schema }: NumberField): boolean {
+    return this.#terms.some((term) => term.schema === schema);
   }
 
   /** Whether a run can leave the lap for the goal, with its numbers no further than at its end, and not all used up. */
@@ -156,31 +181,40 @@ export class LimitedRaces {
    * may also use up what a fault has left behind, such as stale connections.
    */
   *#isRefilled(counters: NumberField[], lap: Lap, last: Position): Generator<void, boolean> {
+    // A timeout that reaches the goal resets the count as any success would.
+    const refills = (yield* this.#findRefills(counters, lap, last)).filter(
+      ({ step, end }) => step.type === "fault" || (isTimeout(step) && !end.isMet),
+    );
+    return (
+      refills.some(({ step }) => isTimeout(step)) &&
+      counters.every((one) => refills.some(({ field }) => field === one))
+    );
+  }
+
+  /** Lists steps soon after the last lap that move one of its counters back. */
+  *#findRefills(counters: NumberField[], lap: Lap, last: Position): Generator<void, Refill[]> {
     const graph = this.#graph;
     const leaves = listLeaves(graph.model.variables);
-    const isRefill = (field: NumberField, at: Position, next: Position) => {
+    const isRefill = (field: NumberField, at: Position, end: Position) => {
       const direction = this.#laps.read(lap.end, field) - this.#laps.read(lap.start, field);
       const measure = ({ read }: StateLeaf) =>
-        direction * (Number(read(graph.decode(next))) - Number(read(graph.decode(at))));
+        direction * (Number(read(graph.decode(end))) - Number(read(graph.decode(at))));
       return leaves.some((leaf) => leaf.group === field.name && measure(leaf) < 0);
     };
-    const [byTimeout, byFault] = [new Set<NumberField>(), new Set<NumberField>()];
+    const refills: Refill[] = [];
     const open = [last];
     const seen = new Set([last.state]);
     for (let count = 0; count < Math.min(open.length, MAX_STATES_TO_REFILL); count++, yield) {
       const at = open[count];
       for (const step of graph.listSteps(at).filter(isPossible)) {
-        const next = graph.moveTo(at, step.target);
-        for (const field of counters.filter((one) => isRefill(one, at, next))) {
-          // A timeout that reaches the goal resets the count as any success would.
-          if (isTimeout(step) && !next.isMet) byTimeout.add(field);
-          if (step.type === "fault") byFault.add(field);
-        }
-        if (!seen.has(next.state)) open.push(next);
-        seen.add(next.state);
+        const end = graph.moveTo(at, step.target);
+        for (const field of counters)
+          if (isRefill(field, at, end)) refills.push({ field, step, end });
+        if (!seen.has(end.state)) open.push(end);
+        seen.add(end.state);
       }
     }
-    return byTimeout.size > 0 && counters.every((one) => byTimeout.has(one) || byFault.has(one));
+    return refills;
   }
 
   /** A lap may miss the goal only because it keeps resetting a timer, as the heartbeats of a stuck leader do. */

@@ -186,13 +186,17 @@ export class RetryEvidence {
           { field, action: undefined, process: undefined },
         ].map((owner) => ({ retry, raiser: log.getRaiser(owner) })),
       );
-    for (const { retry, raiser } of demands.filter(({ raiser }) => Number.isFinite(raiser.times))) {
+    for (const { retry, raiser } of demands) {
+      // If the term can fall, no run takes more steps than the proof does. The retry must then use nothing up.
+      const isCounted = Number.isFinite(raiser.times);
+      if (!isCounted && !(hasHeight && raiser === retry)) continue;
       const isSeen = () =>
         (hasHeight && cycling.has(seen.getRaiser(retry))) ||
         seen.getRaiser(raiser).times > raiser.times;
       const key = `${raiser.key} ${raiser.times} times`;
       if (yield* this.#walkUntil(isSeen, { field, raiser }, key)) continue;
-      return { ...this.#describeStop(retry, Math.max(...retry.to), raiser), times: raiser.times };
+      const limit = this.#describeStop(retry, Math.max(...retry.to), raiser);
+      return { ...limit, times: isCounted ? raiser.times : seen.getRaiser(raiser).times };
     }
     return undefined;
   }

@@ -139,11 +139,14 @@ test("a generated duel is not verified if each new leader resets the limit that 
   expect(refused).toBeGreaterThanOrEqual(3);
 });
 
-test("a term that falls and is adopted again is no evidence of one more try", () => {
-  const election = addLimitedDuel(generateElection(4_712_575), 4_712_575);
-  const { verdict, message } = search(toInstance(election));
-  expect(verdict, message).toBe("incomplete");
-});
+test.for([4_712_575, 3_123_455])(
+  "a term that falls is no evidence of one more try (seed %i)",
+  (seed) => {
+    const election = addLimitedDuel(generateElection(seed), seed);
+    const { verdict, message } = search(toInstance(election));
+    expect(verdict, message).toBe("incomplete");
+  },
+);
 
 test("a timeout that elects a leader, and so resets a limit, does not make it part of the design", () => {
   const election = addLimitedDuel(generateElection(3_141_768), 3_141_768, true);

@@ -139,6 +139,24 @@ describe("steps that repeat until a number stops them", () => {
     },
   );
 
+  test("pass with that assumption if each needs a timeout, as a retry with a new id does", async () => {
+    const { read, ...others } = copyWhile(isShort);
+    const actions = { ...others, read: { ...read, role: "timeout" }, finish: finishAtEnd };
+    expect(await listLimitLines(build(actions))).toEqual([ASSUMED]);
+    const { message } = await checkMerged(build(actions, {}, { realLimits: [] }));
+    expect(message).toContain('add realLimits: ["copied"]');
+  });
+
+  test("pass quietly if each needs a timeout, and the last one sets their count back", async () => {
+    const { read, ...others } = copyWhile((s) => isShort(s) && isOpen(s));
+    const takeOver = step(
+      (s) => !isShort(s),
+      (s) => [finish(s), (s.copied = 0)],
+    );
+    const actions = { ...others, read: { ...read, role: "timeout" }, takeOver };
+    expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
   test("pass quietly if they catch up with another number", async () => {
     const actions = {
       ...copyWhile((s) => s.copied < s.written),

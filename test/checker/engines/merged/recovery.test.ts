@@ -201,6 +201,21 @@ describe("a proof of recovery", () => {
     expect(result.verdict, resultText(result)).toBe("verified");
   });
 
+  test("takes a number that is copied once from the term for no stopped clock", async () => {
+    const actions = {
+      retry: timeout(isOpen, nextTerm),
+      write: step(
+        (s) => s.term > 0 && s.entryTerm === 0,
+        (s) => (s.entryTerm = s.term),
+      ),
+      finish: step((s) => s.term > 2 && s.entryTerm > 0, finish),
+    };
+    const parts = () => ({ actions, state: { entryTerm: range(0, 12) }, init: { entryTerm: 0 } });
+    const options = { faultsWithin: (s: Untyped) => s.term <= 2 };
+    const result = await check(buildTermDesign({ parts, options }));
+    expect(result.verdict, resultText(result)).toBe("verified");
+  });
+
   test("takes a timer that is set back for no stopped clock", async () => {
     const actions = {
       tick: step(
