@@ -94,7 +94,9 @@ export class LimitedRaces {
     const isChase = moved.filter((one) => this.#compared.includes(one)).length > 1;
     const isDuel = isChase || (isPlainLoop && counters.length < moved.length);
     // The messages at the start of the first lap may be old ones. So a single lap is enough only if something counts it.
-    if (stop.laps === 1 && !counters.some((one) => (isDuel && !isLast) || guard?.reads(one)))
+    const isRepeated =
+      stop.laps > 1 || counters.some((one) => (isDuel && !isLast) || guard?.reads(one));
+    if (!isRepeated && !counters.some((one) => this.#laps.read(stop.at, one) === one.end))
       return undefined;
 
     const field =
@@ -111,7 +113,7 @@ export class LimitedRaces {
       return undefined;
     const mayAssume =
       mayAssumeLimits(graph.model) &&
-      (!isRace || (isCounter && (yield* this.#isRefilled(counters, lap, stop.at))));
+      (!isRace || !isRepeated || (isCounter && (yield* this.#isRefilled(counters, lap, stop.at))));
     if (mayAssume) {
       this.assumedLimits.add(field.name);
       return undefined;
