@@ -19,22 +19,14 @@ export class RecoveryLimits {
   readonly evidence: RetryEvidence;
   readonly #context: StageContext;
   readonly #inner: StepGraph;
-  readonly #met: Uint8Array;
   readonly #numbers: InnerNumbers;
   readonly #calm: CalmGraph;
   readonly #all: StateNumbers;
   readonly #races: LimitedRaces;
   #race: { readonly found: LimitedRace | undefined } | undefined;
 
-  /** `inner` is the graph within the bound, and `met` is 1 for its states in which the goal holds. */
-  constructor(
-    context: StageContext,
-    inner: StepGraph,
-    met: Uint8Array,
-    numbers: InnerNumbers,
-    calm: CalmGraph,
-  ) {
-    this.#met = met;
+  /** `inner` is the graph within the bound. */
+  constructor(context: StageContext, inner: StepGraph, numbers: InnerNumbers, calm: CalmGraph) {
     this.evidence = new RetryEvidence(calm, numbers.terms);
     this.#context = context;
     this.#inner = inner;
@@ -58,11 +50,15 @@ export class RecoveryLimits {
   *findObstacle(log: RiseLog, patterns: RoundPatterns): Generator<void, string | undefined> {
     const term = this.#all.terms.find(({ name }) => isRealLimit(this.#context.model, name));
     if (term !== undefined) return text.describeLimitedTerm(term);
-    const clocks = yield* listStoppedClocks(this.#context, this.#inner, this.#numbers, this.#met);
+    const clocks = yield* listStoppedClocks(this.#context, this.#inner, this.#numbers);
+    // A stopped clock can keep such a goal true. For any other it must end some retries, which are looked for below.
+    const mayKeepGoal = this.#calm.kind === "eventuallyAlways";
     const isCounted = ({ number }: StoppedClock) =>
       this.#all.work.some(({ name }) => name === number);
-    const uncounted = clocks.filter((clock) => !clock.isWork || !isCounted(clock));
-    const stopped = uncounted.find(({ isWork, number }) => !isWork || !this.#assume(number));
+    const uncounted = clocks.filter((clock) => clock.isDeclared || !isCounted(clock));
+    const stopped = uncounted.find(
+      ({ isDeclared, number }) => isDeclared || mayKeepGoal || !this.#assume(number),
+    );
     if (stopped !== undefined) return text.describeStoppedClock(stopped);
     const obstacle = yield* this.#findLimitOfRetries(log, patterns);
     // If retries stop too, then what has looked like work is most likely their clock.

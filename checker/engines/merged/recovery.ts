@@ -161,7 +161,7 @@ export class Recovery {
     try {
       if (this.#numbers === undefined) yield* this.#calmSteps.listInitialStates();
       const numbers = (this.#numbers ??= yield* findTerms(this.#context, this.#guides.graph));
-      const limits = new RecoveryLimits(this.#context, this.#inner.graph, table.met, numbers, calm);
+      const limits = new RecoveryLimits(this.#context, this.#inner.graph, numbers, calm);
       const runs = new RecoveryRuns(calm, this.#guides, numbers.terms, limits.evidence);
       this.#case = { index, table, calm, numbers, limits, runs };
       return yield* this.#proveCase(this.#case);

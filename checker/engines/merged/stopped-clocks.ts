@@ -1,7 +1,7 @@
 // Finds a clock that a guard stops, such as `tick` with the guard `now < 6` and the effect `now++`.
 //
-// From then on no deadline passes. That could be what ends a duel, or keeps a lease that is never renewed, so it
-// gives no pass. A worker that counts its chunks looks the same, but only its last step can lead to the goal.
+// From then on no deadline passes. That could be what ends a duel, or keeps a lease that is never renewed. A worker
+// that counts its chunks looks the same, so recovery-limits.ts decides what it means.
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
@@ -21,16 +21,15 @@ export interface StoppedClock {
   readonly action: string;
   readonly number: string;
   readonly value: number;
-  /** Whether the goal is only ever reached at that value. */
-  readonly isWork: boolean;
+  /** Whether the action has `clock: true`. */
+  readonly isDeclared: boolean;
 }
 
-/** `graph` is the one within the bound, and `met` is 1 for its states in which the goal holds. */
+/** `graph` is the one within the bound. */
 export function* listStoppedClocks(
   context: StageContext,
   graph: StepGraph,
   { terms }: InnerNumbers,
-  met: Uint8Array,
 ): Generator<void, StoppedClock[]> {
   const clocks: StoppedClock[] = [];
   const { model, steps } = context;
@@ -61,31 +60,15 @@ export function* listStoppedClocks(
       );
       if (new Set(counters.map(({ path }) => path.join())).size > 1) continue;
       const value = Number(leaf.read(decode(last)));
-      const isStopped = (state: number) => leaf.read(decode(state)) === value;
-      const isWork = !action.clock && (yield* reachesGoalOnlyWhere(graph, met, isStopped));
-      clocks.push({ action: action.name, number: leaf.group, value, isWork });
+      clocks.push({
+        action: action.name,
+        number: leaf.group,
+        value,
+        isDeclared: Boolean(action.clock),
+      });
     }
   }
   return clocks;
-}
-
-/** Whether some steps reach the goal, and all of them lead to such a state. */
-function* reachesGoalOnlyWhere(
-  graph: StepGraph,
-  met: Uint8Array,
-  isWanted: (state: number) => boolean,
-): Generator<void, boolean> {
-  const targets = new Set<number>();
-  for (let state = 0; state < graph.states; state++) {
-    if (state % STATES_BETWEEN_PAUSES === 0) yield;
-    if (met[state] === 1) continue;
-    for (const target of graph.listEdges(state).map((edge) => graph.targets[edge])) {
-      if (target === CUT || met[target] !== 1 || targets.has(target)) continue;
-      if (!isWanted(target)) return false;
-      targets.add(target);
-    }
-  }
-  return targets.size > 0;
 }
 
 const getKey = ({ schema, read }: StateLeaf, state: PlainState): string =>

@@ -364,6 +364,11 @@ describe("a correct design whose limit ends no retries", () => {
   describe.for([
     ["a timeout sets its count of quick retries back", RECONNECT, "retries"],
     ["a step that only counts must run out before the goal", CATCH_UP, "copied"],
+    [
+      "the goal does not wait for a step that only counts",
+      { ...CATCH_UP, actions: { ...CATCH_UP.actions, finish: step(always, finish) } },
+      "copied",
+    ],
     ["no retry takes a term, and another number counts work", READ_AND_COPY, "copied"],
   ] as const)("if %s", ([, members, number]) => {
     test("passes, and names the limit", async () => {
