@@ -93,7 +93,8 @@ export class LimitedRaces {
       !moves.some(({ step }) => isTimeout(step)) && !moved.some((one) => this.#work.includes(one));
     const isChase = moved.filter((one) => this.#compared.includes(one)).length > 1;
     const isDuel = isChase || (isPlainLoop && counters.length < moved.length);
-    // The messages at the start of the first lap may be old ones. So a single lap is enough only if something counts it.
+    // The messages at the start of the first lap may be old ones. So a single lap is a race only if something counts it,
+    // and is otherwise just named if it fills a type.
     const isRepeated =
       stop.laps > 1 || counters.some((one) => (isDuel && !isLast) || guard?.reads(one));
     if (!isRepeated && !counters.some((one) => this.#laps.read(stop.at, one) === one.end))
@@ -104,20 +105,19 @@ export class LimitedRaces {
     const positions = listPositions(end, start);
     const actions = positions.slice(1).map(({ step }) => this.#getAction(step!));
     const isCounter = counters.includes(field);
-    const hasRequest = moves.some(({ step }) => step.isRequest);
-    const canWin = (hasRequest || !isDuel) && (yield* this.#canWin(start, end, stop.at));
-    // A spec may rightly allow only a few requests, but more of them could starve the goal.
-    if (hasRequest && !(isCounter && canWin)) return undefined;
-    const isRace = !hasRequest && (isDuel || canWin);
-    if (!isRace && !hasRequest && !(yield* this.#mayRestOnLimit(field, lap, stop.at)))
-      return undefined;
-    const mayAssume =
-      mayAssumeLimits(graph.model) &&
-      (!isRace || !isRepeated || (isCounter && (yield* this.#isRefilled(counters, lap, stop.at))));
-    if (mayAssume) {
+    let isLikelyReal = true;
+    if (moves.some(({ step }) => step.isRequest)) {
+      // A spec may rightly allow only a few requests, but more of them could starve the goal.
+      if (!isCounter || !(yield* this.#canWin(start, end, stop.at))) return undefined;
+    } else if (isDuel || (yield* this.#canWin(start, end, stop.at))) {
+      isLikelyReal =
+        !isRepeated || (isCounter && (yield* this.#isRefilled(counters, lap, stop.at)));
+    } else if (!(yield* this.#mayRestOnLimit(field, lap, stop.at))) return undefined;
+    if (isLikelyReal && mayAssumeLimits(graph.model)) {
       this.assumedLimits.add(field.name);
       return undefined;
     }
+
     const mover = positions
       .slice(1)
       .find((at) => this.#laps.listMoved(at.previous!, at).includes(field))!;
@@ -127,7 +127,7 @@ export class LimitedRaces {
       ...(guard && { guard: guard.text }),
       field,
       value: this.#laps.read(stop.at, field),
-      isTerm: !counters.includes(field),
+      isTerm: !isCounter,
     };
   }
 

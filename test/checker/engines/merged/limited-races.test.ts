@@ -9,6 +9,7 @@ import {
   mapOf,
   oneOf,
   range,
+  unordered,
 } from "../../../../specs/language/index.ts";
 import { buildDuel, type Duel } from "./limited-duel.ts";
 import { always, step } from "./liveness-traps.ts";
@@ -155,6 +156,30 @@ describe("steps that repeat until a number stops them", () => {
     );
     const actions = { ...others, read: { ...read, role: "timeout" }, takeOver };
     expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
+  test("pass with that assumption if a test in the effect ends them after only two", async () => {
+    const Copy = range(0, 2);
+    const net = unordered({
+      between: oneOf("a", "b"),
+      messages: { Copy: { copied: Copy } },
+      atMost: 9,
+    });
+    const resend = (s: Untyped) => {
+      s.copied = Math.min(2, s.copied + 1);
+      const m = { type: "Copy", from: "a", to: "b", copied: s.copied };
+      if (!s.net.has(m)) s.net.send(m);
+    };
+    const actions = {
+      ...RESTART,
+      resend: step((s) => s.term > 2 && isOpen(s), resend),
+      install: {
+        params: { m: net.any("Copy") },
+        ...step(always, (s, { m }) => [s.net.consume(m), m.copied === s.copied && finish(s)]),
+      },
+    };
+    const members = { state: { copied: Copy, net }, init: { copied: 0 } };
+    expect(await listLimitLines(build(actions, members))).toEqual([ASSUMED]);
   });
 
   test("pass quietly if they catch up with another number", async () => {
