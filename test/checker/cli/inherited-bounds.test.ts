@@ -30,7 +30,12 @@ const resize = async (instances: Record<string, unknown>, target = "x/counter.ts
 };
 
 test("the bounds of a file's only instance are kept without a note", async () => {
-  const options = { within: { low: upTo(7) }, faultsWithin: upTo(2), allow: () => true };
+  const options = {
+    within: { low: upTo(7) },
+    faultsWithin: upTo(2),
+    realLimits: [],
+    allow: () => true,
+  };
   const one = instance(counter, FIX, options);
   expect(await resize({ one })).toEqual({ options, notes: [] });
 });

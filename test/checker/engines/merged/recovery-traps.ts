@@ -248,6 +248,44 @@ const chaseLog =
     };
   };
 
+/** In the broken design, a node answers a refusal with a higher bid while `mayBid` allows it. */
+const limitAnswers =
+  (mayBid: (s: Untyped, n: string) => boolean) =>
+  (isBroken: boolean): Design => ({
+    options: { faultsWithin: (s: Untyped) => s.term <= 2 },
+    parts: () => {
+      const net = unordered({
+        between: Node,
+        messages: { Refuse: { term: range(0, 12) } },
+        atMost: 9,
+      });
+      const bid = (s: Untyped, from: string, to: string) => {
+        nextTerm(s);
+        s.net.send({ type: "Refuse", from, to, term: s.term });
+      };
+      const answer: Code = (s, { m }) => {
+        if (m.term !== s.term) return;
+        if (isBroken && mayBid(s, m.to)) bid(s, m.to, m.from);
+        else finish(s);
+      };
+      return {
+        state: { net },
+        actions: {
+          stand: timeout(
+            (s) => isOpen(s) && !s.flag,
+            // The first node has the odd ballots.
+            (s) => [(s.term += s.term % 2), bid(s, "a", "b"), (s.flag = true)],
+          ),
+          answer: receive(net, "Refuse", always, answer),
+          restart: fault(
+            (s) => s.flag,
+            (s) => (s.flag = false),
+          ),
+        },
+      };
+    },
+  });
+
 const TRIES = { state: { tries: mapOf(Node, range(0, 9)) }, init: { tries: 0 } };
 const countTry: Code = (s, { n }) => [nextTerm(s), s.tries[n]++];
 const Ticket = ids("ticket", 4);
@@ -749,40 +787,12 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
   },
   "a full log does not end a chase of its length, if the goal reads both": chaseLog(nextTerm),
   "a full log does not end a chase that takes no new term": chaseLog(always),
-  "a limit as low as the bound does not end the answers to a refusal": (isBroken) => ({
-    options: { faultsWithin: (s: Untyped) => s.term <= 2 },
-    parts: () => {
-      const net = unordered({
-        between: Node,
-        messages: { Refuse: { term: range(0, 12) } },
-        atMost: 9,
-      });
-      const bid = (s: Untyped, from: string, to: string) => {
-        nextTerm(s);
-        s.net.send({ type: "Refuse", from, to, term: s.term });
-      };
-      const answer: Code = (s, { m }) => {
-        if (m.term !== s.term) return;
-        if (isBroken && s.term < 3) bid(s, m.to, m.from);
-        else finish(s);
-      };
-      return {
-        state: { net },
-        actions: {
-          stand: timeout(
-            (s) => isOpen(s) && !s.flag,
-            // The first node has the odd ballots.
-            (s) => [(s.term += s.term % 2), bid(s, "a", "b"), (s.flag = true)],
-          ),
-          answer: receive(net, "Refuse", always, answer),
-          restart: fault(
-            (s) => s.flag,
-            (s) => (s.flag = false),
-          ),
-        },
-      };
-    },
-  }),
+  "a limit as low as the bound does not end the answers to a refusal": limitAnswers(
+    (s) => s.term < 3,
+  ),
+  "a limit as low as the bound does not end one node's answers to a refusal": limitAnswers(
+    (s, n) => n === "b" || s.term < 3,
+  ),
   "a full log does not end rounds that no limit on the term ends": limitDisturbance(
     { state: { log: listOf(boolean, { atMost: 12 }) }, init: { log: [] } },
     (s) => s.log.length < 5,
@@ -797,6 +807,26 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
     limitTimeouts(isOpen, (s) =>
       isBroken && s.term >= 5 ? finish(s) : (s.term += s.flag ? 2 : 1),
     )(isBroken),
+  "a test of the next term does not end timeouts whose last step may be smaller": (isBroken) =>
+    limitTimeouts(isOpen, (s) => {
+      const next = s.term + (s.flag ? 1 : 2);
+      return isBroken && next > 7 ? finish(s) : (s.term = next);
+    })(isBroken),
+  "a count of tries does not end timeouts if the term can fall": (isBroken) => ({
+    parts: () => ({
+      state: { tries: range(0, 9) },
+      init: { tries: 0 },
+      actions: {
+        retry: timeout(
+          (s) => isOpen(s) && (!isBroken || s.tries < 4),
+          (s) => [nextTerm(s), isBroken && s.tries++],
+        ),
+        suspect: fault(isOpen, nextTerm),
+        forget: fault(isOpen, (s) => (s.term = 0)),
+        finish: step((s) => (isBroken ? s.tries === 4 : s.term > 2), finish),
+      },
+    }),
+  }),
   "a limit at a single term does not end timeouts": limitTimeouts((s) => s.term !== 4, nextTerm, {
     skip: fault((s) => s.term > 1, nextTerm),
   }),
@@ -952,6 +982,24 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       "recovery",
     ),
   ),
+  "a stopped clock does not end a wait whose deadline keeps moving": (isBroken) => ({
+    parts: () => ({
+      state: { now: range(0, 4), deadline: range(0, 4) },
+      init: { now: 0, deadline: 1 },
+      actions: {
+        ...LEASE,
+        tick: {
+          ...step(
+            (s) => isBroken && s.now < 4,
+            (s) => s.now++,
+          ),
+          clock: true,
+        },
+        extend: step(always, (s) => (s.deadline = Math.min(s.now + 1, 4))),
+        finish: step((s) => hasLease(s) && (!isBroken || s.now >= s.deadline), finish),
+      },
+    }),
+  }),
   "a stopped clock does not end a duel": (isBroken) => ({
     options: { faultsWithin: (s: Untyped) => s.term <= 2 },
     parts: () => ({
