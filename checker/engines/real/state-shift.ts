@@ -84,9 +84,17 @@ export class StateShifts {
       if (typeof from !== "number" || typeof to !== "number") return [];
       return [{ ...counter, from, to, next: to + (to - from) }];
     });
-    // An index may have its own type, but then it stops exactly at the other number.
+    const findHighest = ({ group }: Shift) =>
+      Math.max(...numbers.filter((one) => one.group === group).map(({ to }) => to));
+    const hasOvertaken = (one: Shift, other: Shift) =>
+      one.from < other.from && findHighest(one) > findHighest(other);
+    // An index may have its own type, but then it stops exactly at the other number, and no node's index gets past that.
     const meets = (one: Shift, other: Shift) =>
-      one.end === other.end && one.from !== other.from && one.to === other.to;
+      one.end === other.end &&
+      one.from !== other.from &&
+      one.to === other.to &&
+      !hasOvertaken(one, other) &&
+      !hasOvertaken(other, one);
     // Two nodes that have each tried once go on counting independently.
     const arePeers = (one: Shift, other: Shift) =>
       one.group === other.group && one.from === other.from;

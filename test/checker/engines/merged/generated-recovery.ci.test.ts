@@ -148,6 +148,12 @@ test.for([4_712_575, 3_123_455])(
   },
 );
 
+test("a count of tries that passes a phase with the same range is no index that catches up", () => {
+  const election = addLimitedDuel(generateElection(3_123_583), 3_123_583);
+  const { verdict, message } = search(toInstance(election));
+  expect(verdict, message).toBe("incomplete");
+});
+
 test("a timeout that elects a leader, and so resets a limit, does not make it part of the design", () => {
   const election = addLimitedDuel(generateElection(3_141_768), 3_141_768, true);
   const { verdict, message } = search(toInstance(election));
