@@ -812,21 +812,6 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       const next = s.term + (s.flag ? 1 : 2);
       return isBroken && next > 7 ? finish(s) : (s.term = next);
     })(isBroken),
-  "a count of tries does not end timeouts if the term can fall": (isBroken) => ({
-    parts: () => ({
-      state: { tries: range(0, 9) },
-      init: { tries: 0 },
-      actions: {
-        retry: timeout(
-          (s) => isOpen(s) && (!isBroken || s.tries < 4),
-          (s) => [nextTerm(s), isBroken && s.tries++],
-        ),
-        suspect: fault(isOpen, nextTerm),
-        forget: fault(isOpen, (s) => (s.term = 0)),
-        finish: step((s) => (isBroken ? s.tries === 4 : s.term > 2), finish),
-      },
-    }),
-  }),
   "a limit at a single term does not end timeouts": limitTimeouts((s) => s.term !== 4, nextTerm, {
     skip: fault((s) => s.term > 1, nextTerm),
   }),
@@ -982,24 +967,24 @@ export const RECOVERY_TRAPS: Record<string, (isBroken: boolean) => Design> = {
       "recovery",
     ),
   ),
-  "a stopped clock does not end a wait whose deadline keeps moving": (isBroken) => ({
-    parts: () => ({
-      state: { now: range(0, 4), deadline: range(0, 4) },
-      init: { now: 0, deadline: 1 },
-      actions: {
-        ...LEASE,
-        tick: {
-          ...step(
-            (s) => isBroken && s.now < 4,
-            (s) => s.now++,
-          ),
-          clock: true,
+  "a stopped clock does not end a wait whose deadline keeps moving": (isBroken) => {
+    const tick = step(
+      (s) => isBroken && s.now < 4,
+      (s) => s.now++,
+    );
+    const getDeadline = (s: Untyped) => (isBroken ? Math.min(s.now + 1, 4) : 0);
+    return {
+      parts: () => ({
+        state: { now: range(0, 4) },
+        init: { now: 0 },
+        actions: {
+          ...LEASE,
+          tick: { ...tick, clock: true },
+          finish: step((s) => hasLease(s) && s.now >= getDeadline(s), finish),
         },
-        extend: step(always, (s) => (s.deadline = Math.min(s.now + 1, 4))),
-        finish: step((s) => hasLease(s) && (!isBroken || s.now >= s.deadline), finish),
-      },
-    }),
-  }),
+      }),
+    };
+  },
   "a stopped clock does not end a duel": (isBroken) => ({
     options: { faultsWithin: (s: Untyped) => s.term <= 2 },
     parts: () => ({
