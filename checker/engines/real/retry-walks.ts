@@ -5,20 +5,17 @@
 // risen, and most of them start from the best of those places.
 
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
-import type { Model } from "../../model/definition/model.ts";
 import { runWithoutLimits } from "../../model/schema/bounds.ts";
-import { extendsType, type Schema } from "../../model/schema/schema.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
-import { listOwnNumbers, type NumberField } from "../../model/state/numbers.ts";
+import type { NumberField } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
-import { getValueKey } from "../../model/state/state-key.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
 import { listRaisedStarts } from "./raised-starts.ts";
-import { isRealLimit } from "./real-limits.ts";
 import { identifyProcess, isInMessage, type Raiser, RiseLog } from "./terms.ts";
+import { TryCounters } from "./try-counters.ts";
 
 /** A walk ends after this many steps in which no term has risen, or after `MAX_STEPS` in all. */
 const MAX_STEPS_WITHOUT_RISE = 40;
@@ -41,21 +38,6 @@ export interface WalkAim {
   readonly height?: number;
 }
 
-/** Lists the parts of the state that could count attempts: all but the terms, the networks, and plain flags and names. */
-const listCounters = (model: Model, terms: readonly NumberField[]): StateLeaf[] => {
-  const isTermType = (schema: Schema) => terms.some((term) => term.schema === schema);
-  return listLeaves(model.variables).filter(({ schema, keys, group }) => {
-    if (schema.kind === "network" || isRealLimit(model, group)) return false;
-    const type = extendsType(schema) ? schema.of : schema;
-    const isFlag =
-      ["boolean", "oneOf", "ids"].includes(type.kind) && listOwnNumbers(type).length === 0;
-    // A flag for each value of a range can count too.
-    return isFlag
-      ? keys.some(([domain]) => domain.kind === "range")
-      : !isTermType(schema) && !isTermType(type);
-  });
-};
-
 export class RetryWalks {
   /** What the walks have seen. A step that does not fit the types counts as a rise from infinity. */
   readonly seen: RiseLog;
@@ -67,8 +49,7 @@ export class RetryWalks {
   readonly replaced = new Map<Raiser, number>();
   readonly #graph: CalmGraph;
   readonly #leaves: readonly StateLeaf[];
-  readonly #counters: readonly StateLeaf[];
-  readonly #counterKeys: string[] = [];
+  readonly #counters: TryCounters;
   readonly #random = createRandom(1, 0);
   readonly #values: (readonly number[])[] = [];
   readonly #processes = new WeakMap<CalmStep, string>();
@@ -80,7 +61,7 @@ export class RetryWalks {
     this.seen = new RiseLog(fields);
     this.#graph = graph;
     this.#leaves = listLeaves(graph.model.variables);
-    this.#counters = listCounters(graph.model, fields);
+    this.#counters = new TryCounters(graph, fields);
   }
 
   /** Takes one walk, and returns its states. */
@@ -199,7 +180,8 @@ export class RetryWalks {
     const isCut = step.target === CUT;
     const before = this.#readAll(at.state);
     const after = isCut ? this.#readAfterCut(at, step) : this.#readAll(step.target);
-    if (after.every((value, i) => value <= before[i]))
+    const reset = this.#counters.listReset(at.state, step);
+    if (reset.length === 0 && after.every((value, i) => value <= before[i]))
       return { state: step.target, rises: at.rises };
     const rises = new Map(at.rises);
     const end = { state: step.target, rises };
@@ -214,8 +196,8 @@ export class RetryWalks {
         const earlier = rises.get(raiser) ?? [];
         const count = earlier.length + 1;
         rises.set(raiser, [...earlier, step.target]);
-        const isAlike = (state: number) =>
-          this.#getCounters(state) === this.#getCounters(step.target);
+        this.#counters.noteTry(raiser, at.state, step);
+        const isAlike = (state: number) => this.#counters.areAlike(state, step.target);
         if (!isCut && earlier.some(isAlike)) this.cycling.add(raiser);
         if (isCut) raiser.from.add(Number.POSITIVE_INFINITY);
         else this.#addStart(raiser, count, end, field);
@@ -224,6 +206,7 @@ export class RetryWalks {
         if (!isCut) this.lastSteps.set(raiser, { end, step });
       }
     }
+    for (const raiser of reset) rises.delete(raiser);
     return end;
   }
 
@@ -280,15 +263,6 @@ export class RetryWalks {
   #readAll(state: number): readonly number[] {
     const graph = this.#graph;
     return (this.#values[state] ??= this.#measure(graph.real.decode(graph.pack({ state }))));
-  }
-
-  #getCounters(state: number): string {
-    if (this.#counterKeys[state] === undefined) {
-      const decoded = this.#graph.decode({ state });
-      const keys = this.#counters.map(({ schema, read }) => getValueKey(schema, read(decoded)));
-      this.#counterKeys[state] = keys.join("|");
-    }
-    return this.#counterKeys[state];
   }
 
   #measure(state: PlainState): number[] {

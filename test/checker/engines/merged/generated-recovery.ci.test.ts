@@ -134,7 +134,7 @@ test("a generated duel is not verified if each new leader resets the limit that 
     if (search(toInstance(unlimited)).risingRun === undefined) continue;
     const { verdict, message = "" } = search(toInstance({ ...unlimited, limit: limit! }));
     expect(["incomplete", "violated"], `seed ${seed}: ${message}`).toContain(verdict);
-    if (message.includes("can repeat")) refused++;
+    if (/can repeat|stops raising/.test(message)) refused++;
   }
   expect(refused).toBeGreaterThanOrEqual(3);
 });
@@ -159,6 +159,15 @@ test("a timeout that elects a leader, and so resets a limit, does not make it pa
   const { verdict, message } = search(toInstance(election));
   expect(verdict, message).toBe("incomplete");
 });
+
+test.for([2_082_879, 2_083_566, 2_083_742])(
+  "the tries after a new leader has reset their count are no evidence (seed %i)",
+  (seed) => {
+    const election = addLimitedDuel(generateElection(seed), seed, true);
+    const { verdict, message } = search(toInstance(election));
+    expect(verdict, message).toBe("incomplete");
+  },
+);
 
 const TUNINGS: Record<string, Partial<MergedTuning>> = {
   "early runs and lower bounds": { headStartWork: 0, startWork: 0 },

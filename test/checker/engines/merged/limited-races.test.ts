@@ -329,6 +329,29 @@ describe("a correct design whose limit ends no retries", () => {
     expect(await listLimits(design)).toEqual(["submitted"]);
   });
 
+  test("passes quietly if each success empties a queue that no retry fills", async () => {
+    const design = build({
+      state: { queued: range(0, 1) },
+      init: { queued: 0 },
+      actions: {
+        submit: request(
+          (s) => s.queued === 0,
+          (s) => s.queued++,
+        ),
+        join: step(
+          (s) => !s.flag && s.queued > 0,
+          (s) => [nextTerm(s), (s.flag = true)],
+        ),
+        work: step(
+          (s) => s.flag,
+          (s) => [s.queued--, (s.flag = false)],
+        ),
+      },
+      liveness: { served: infinitelyOften((s: Untyped) => s.queued === 0) },
+    });
+    expect(await listLimits(design)).toEqual([]);
+  });
+
   /** A client dials again at once, twice after each timeout. Each failure discards a stale socket. */
   const RECONNECT = {
     state: { retries: range(0, 2), stale: range(0, 2) },
