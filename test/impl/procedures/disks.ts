@@ -236,7 +236,9 @@ export const diskProcedures: readonly Procedure[] = [
       await begin({ machine: journalV1 });
       site.nodes.c.node.state.state.machine.keys.push("never written");
       await site.until(async () => (await site.nodes.c.status()).role === "diverged");
-      return [...startEach(site, ["c"]), ...stopEach(site, ["c"]), ...replaceUnderNewName(site)];
+      // If the operator starts over, d may already have taken c's address.
+      const restart = step("start c", () => "d" in site.nodes || site.start("c"));
+      return [restart, ...stopEach(site, ["c"]), ...replaceUnderNewName(site)];
     },
   },
 ];

@@ -137,9 +137,14 @@ export const openSocket = (to: Address): VirtualSocket => {
 
 export const createListener = ({ accept }: { accept(socket: VirtualSocket): void }) => {
   let address: Address;
-  return Object.assign(new EventEmitter(), {
+  const server = new EventEmitter();
+  return Object.assign(server, {
     address: () => address,
     listen: (at: Address, done: () => void) => {
+      if (listeners.has(formatAddress(at))) {
+        const error = new Error(`listen EADDRINUSE: address already in use ${formatAddress(at)}`);
+        return void server.emit("error", Object.assign(error, { code: "EADDRINUSE" }));
+      }
       address = at;
       listeners.set(formatAddress(at), accept);
       done();
