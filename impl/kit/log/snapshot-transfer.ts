@@ -76,13 +76,18 @@ const getTransfers = (replica: Replica): Map<NodeId, OutgoingTransfer> => {
 /**
  * Returns the index up to which to drop the log, if the protocol would drop it up to `wanted`. The
  * entries after a snapshot that is being sent stay for its receiver, as long as they fit in memory.
+ * If members can leave, pass `isMember`, so that nothing stays for one that has left.
  */
-export const chooseLogBase = (replica: Replica, wanted: number): number => {
+export const chooseLogBase = (
+  replica: Replica,
+  wanted: number,
+  isMember: (id: NodeId) => boolean = () => true,
+): number => {
   const observer = getObserver(replica);
   if (observer === undefined) return wanted;
   let base = wanted;
-  for (const { offer } of getTransfers(replica).values())
-    if (offer.index >= observer.minLogBase) base = Math.min(base, offer.index);
+  for (const [to, { offer }] of getTransfers(replica))
+    if (offer.index >= observer.minLogBase && isMember(to)) base = Math.min(base, offer.index);
   return Math.max(base, observer.minLogBase);
 };
 

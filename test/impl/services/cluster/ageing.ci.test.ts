@@ -60,7 +60,8 @@ const YOUNG_COUNTS: Record<History, number> = {
   expired: 15,
   watchers: 3,
   restarts: 1,
-  members: 1,
+  // Only a member that joins after the first compaction gets a snapshot, which holds back the log.
+  members: 3,
 };
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
