@@ -1,2 +1,0 @@
-export * from "../commit/paxos-commit/paxos-commit.ts";
-export * from "../commit/paxos-commit/paxos-commit-faults.ts";

@@ -1,2 +1,0 @@
-export * from "../consensus/primary-backup/primary-backup.ts";
-export * from "../consensus/primary-backup/primary-backup-faults.ts";

@@ -1,2 +1,0 @@
-export * from "../replication/quorum-store/quorum-register.ts";
-export * from "../replication/quorum-store/quorum-register-faults.ts";

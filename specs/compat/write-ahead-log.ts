@@ -1,2 +1,0 @@
-export * from "../storage/write-ahead-log/log-truncation.ts";
-export * from "../storage/write-ahead-log/write-ahead-log.ts";

@@ -1,2 +1,0 @@
-export * from "../consensus/zab/zab.ts";
-export * from "../consensus/zab/zab-recovery.ts";
