@@ -12,9 +12,10 @@ export const RELEASES = {
   "0.9.0": "9602cbc5",
   "0.10.0": "3f27f52a",
   "0.11.0": "52b1a6c1",
+  "0.12.0": "f847b30c",
 } as const;
 
-export const PREVIOUS_RELEASE: string = RELEASES["0.11.0"];
+export const PREVIOUS_RELEASE: string = RELEASES["0.12.0"];
 
 /** Below node_modules, a release finds today's dependencies. */
 const CACHE = join(top, "node_modules/.cache/releases");

@@ -24,6 +24,7 @@ const RELEASES = [
   "0.9.0",
   "0.10.0",
   "0.11.0",
+  "0.12.0",
 ];
 const TARGETS = [
   ["raft/2-2-1-1-crashes", "the basic protocol"],
