@@ -23,7 +23,7 @@ const listLinked = (text: string): string[] =>
     .flatMap((line) => [...line.matchAll(/\]\(([^)#]+)/g)])
     .map(([, page]) => page);
 
-const protocolPages: string[] = [...listLinked(readPage(PROTOCOL_INDEX)), "errata.md"]
+const protocolPages: string[] = listLinked(readPage(PROTOCOL_INDEX))
   .filter((page) => !page.includes("/"))
   .map((page) => `protocols/${page}`);
 

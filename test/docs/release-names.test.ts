@@ -3,11 +3,10 @@ import { expect, test } from "vitest";
 import { manualPages, textOf } from "./pages.ts";
 
 const PRESENT_PAGES =
-  /^docs\/(protocols\/(?!errata|index)|reference\/services\/|how-to\/(operations|state-machines|slips|replace-a-disk|backups)\.md)/;
-const HISTORY =
-  /[Rr]eleases? (?:up to |before )?0\.\d+\.\d+|0\.\d+\.\d+ or (?:later|earlier)|errata\.md/g;
+  /^docs\/(protocols\/(?!index)|reference\/services\/|how-to\/(operations|state-machines|slips|replace-a-disk|backups)\.md)/;
+const HISTORY = /[Rr]eleases? (?:up to |before )?0\.\d+\.\d+|0\.\d+\.\d+ or (?:later|earlier)/g;
 
-test("no page of a protocol or a service names a release or the errata", () => {
+test("no page of a protocol or a service names a release", () => {
   const pages = manualPages.filter((page) => PRESENT_PAGES.test(page));
   expect(pages).toContain("docs/protocols/raft.md");
   const mentions = pages.flatMap((page) =>

@@ -91,7 +91,7 @@ test("a page has a section on porting only if it links to a port or names an abs
 test("every page belongs to a topic, and the index links to it", () => {
   const pages = readdirSync(join(TOP, "docs/protocols")).filter((name) => name.endsWith(".md"));
   const topicPages = topics.flatMap(listTopicPages).map((page) => basename(page));
-  expect(pages.sort()).toEqual([...topicPages, "errata.md", "index.md"].sort());
+  expect(pages.sort()).toEqual([...topicPages, "index.md"].sort());
   const index = textOf("docs/protocols/index.md");
   expect(topicPages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
 });
