@@ -42,10 +42,8 @@ const announceExports = (url: string, loaded: LoadFnOutput): LoadFnOutput => {
 
 const selectInThread = selectByFile(startInThread);
 let tsxInThread: Awaited<ReturnType<typeof startInThread>> | undefined;
-let redirects: ReadonlyMap<string, string>;
 
-export const initialize = async (compiledUrls: typeof redirects): Promise<void> => {
-  redirects = compiledUrls;
+export const initialize = async (): Promise<void> => {
   tsxInThread = await startInThread();
 };
 
@@ -58,8 +56,7 @@ export const resolve: ResolveHook = async (specifier, context, next) => {
   // Unless there is a correction, the second call throws this error again.
   const found = await askTsx().catch(() => undefined);
   const url = correctImport(specifier, context.parentURL, found);
-  const result = url === undefined && found ? found : await askTsx(url);
-  return { ...result, url: redirects.get(result.url) ?? result.url };
+  return url === undefined && found ? found : askTsx(url);
 };
 
 export const load: LoadHook = async (url, context, next) => {
@@ -70,12 +67,12 @@ export const load: LoadHook = async (url, context, next) => {
   return announceExports(url, await tsx.load(url, context, next));
 };
 
-/** Call this after tsx is registered for `require`. See single-file.ts for `compiledUrls`. */
-export const registerImportHooks = (compiledUrls: typeof redirects): void => {
+export const registerImportHooks = (): void => {
   const { register } = requireTsx().esm;
+  requireTsx().cjs.register();
   hookRequire();
   const tsx = startForImport(register);
-  if (tsx === undefined) return Module.register(import.meta.url, { data: compiledUrls });
+  if (tsx === undefined) return Module.register(import.meta.url);
   const select = selectByFile((tsconfig) => startForImport(() => register({ tsconfig })));
   registerSyncHooks!({
     resolve: (specifier, context, next) => {

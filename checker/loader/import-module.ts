@@ -13,7 +13,6 @@ import { isInstance, isObject } from "./exported-instances.ts";
 import { listSpecifiers } from "./project/imports.ts";
 import { attempt } from "./project/lookups.ts";
 import { isOwnModule, PackageReader } from "./project/packages.ts";
-import { compiledUrls, importSingleFile, registerCommonJsLoader } from "./single-file.ts";
 import { hideTypelessWarning } from "./typeless-warning.ts";
 
 export type Module = Record<string, unknown>;
@@ -26,20 +25,10 @@ export const importModule = async (url: string): Promise<Module> => {
   const path = attempt(() => realpathSync(fileURLToPath(url)));
   if (path === undefined || !(needsLoader(url) || (await reachesTypeScript(path))))
     return import(url);
-  const single = singleFiles.then(() =>
-    fullLoader === undefined ? importSingleFile(path) : undefined,
-  );
-  singleFiles = single.catch(() => {});
-  const module = await single;
-  if (module !== undefined) return module as Module;
-  await singleFiles;
-  await (fullLoader ??= registerFullLoader());
+  await (registration ??= registerLoader());
   // If a .cts file is imported, Node 20 gives it a `require` that cannot load ES modules.
   return url.endsWith(".cts") ? createRequire(url)(path) : unwrapCommonJs(await import(url));
 };
-
-/** One spec may import another, which must run once. So the two loaders never work at the same time. */
-let singleFiles: Promise<unknown> = Promise.resolve();
 
 /** Whether JavaScript imports some of the project's TypeScript, directly or through other files. */
 const reachesTypeScript = async (entry: string): Promise<boolean> => {
@@ -76,24 +65,15 @@ const isModuleInCommonJs = (url: string): boolean => {
   return /^(import|export)\b(?!\()/m.test(attempt(() => readFileSync(path, "utf8")) ?? "");
 };
 
-let fullLoader: Promise<void> | undefined;
-let preload = async (): Promise<unknown> => undefined;
-
-/** Sets the imports that must come before tsx is registered, in case a file needs it. */
-export const setPreload = (importModules: () => Promise<unknown>): void => {
-  preload = importModules;
-};
+let registration: Promise<void> | undefined;
 
 /**
  * Registers tsx for both CommonJS and ES modules, since the `"type"` of the user's package decides
  * which of Node's loaders gets a file.
  */
-const registerFullLoader = async (): Promise<void> => {
-  await preload();
+const registerLoader = async (): Promise<void> => {
   (await import("./named-imports.ts")).followNamedImports();
-  const { registerImportHooks } = await import("./import-hooks.ts");
-  registerCommonJsLoader();
-  registerImportHooks(compiledUrls);
+  (await import("./import-hooks.ts")).registerImportHooks();
 };
 
 /** Node presents the exports of a CommonJS module as its default export. This undoes that. */

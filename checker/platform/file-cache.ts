@@ -39,12 +39,6 @@ export class FileCache {
     return (this.read<T>(key) ?? this.write(key, compute())).value;
   }
 
-  /** Like `remember`, for a computation that returns a promise. */
-  async rememberAsync<T>(inputs: readonly unknown[], compute: () => Promise<T>): Promise<T> {
-    const key = hashContent(JSON.stringify(inputs));
-    return (this.read<T>(key) ?? this.write(key, await compute())).value;
-  }
-
   private read<T>(key: string): Entry<T> | undefined {
     try {
       const text = readFileSync(join(this.folder, key), "utf8");

@@ -139,7 +139,6 @@ test("with Yarn's Plug'n'Play, specs load, and the job of init finds a violation
   expectSuccess(shell(root, "yarn install"));
   expect(readdirSync(root)).toContain(".pnp.cjs");
   expect(shell(root, "yarn quorate init").output).toContain("nodeLinker node-modules");
-  // The first file imports only Quorate, so on Node 20 it could take the loader's shortcut.
   expectViolation(shell(root, "yarn quorate check specs/lock.ts ./specs/dial"));
   // The job turns Plug'n'Play off, so on another Node it would only repeat the layouts above.
   if (FIRST_NODE === undefined) runJob(root, shell, { runsMutants: true });

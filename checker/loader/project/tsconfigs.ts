@@ -21,7 +21,7 @@ const EMIT_OPTION =
   /^(target|useDefineForClassFields|experimentalDecorators|jsx\w*|strict|alwaysStrict|allowJs)$/;
 
 const readTsconfig = (path: string): Tsconfig => {
-  // The check of a single file reads no tsconfig.json, so the library is loaded on first use.
+  // The check of a built-in spec reads no tsconfig.json, so the library is loaded on first use.
   const library: typeof GetTsconfig = createRequire(import.meta.url)("get-tsconfig");
   try {
     const config = library.parseTsconfig(path);

@@ -11,6 +11,7 @@ import { expect, test } from "vitest";
 import { builtCommand } from "../../../build.setup.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { runCli } from "../../cli/run-cli.ts";
+import { runCliProcess } from "../../cli/spawn-cli.ts";
 
 const stored = join(import.meta.dirname, "stored");
 
@@ -59,6 +60,19 @@ test.for([
   expect(result.checkpoint).toEqual({ from: expect.any(Number) });
   expect(result.states).toBe(states);
 });
+
+// That release compiled a spec without other imports by itself, and not with tsx.
+test.for(["module", "commonjs"])(
+  "a released checkpoint of a one-file TypeScript spec resumes in a %s package",
+  async (type) => {
+    const { cwd } = createProject(`one-file-${type}`);
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ type }));
+    copyFileSync(join(stored, "relay.mjs.txt"), join(cwd, "relay.ts"));
+    const args = ["check", "relay.ts", "--checkpoint", "saved", "--json"];
+    const { verdict, states, checkpoint } = JSON.parse((await runCliProcess(cwd, ...args)).stdout);
+    expect([verdict, states, checkpoint]).toEqual(["verified", 108, { from: 51 }]);
+  },
+);
 
 // Each holds 51 of the 108 states. If the language has been edited since, they are audited first.
 test.for(["format-1", "format-2", "format-3"])("a checkpoint in %s resumes", async (format) => {
