@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { buildRelease, PREVIOUS_RELEASE } from "../impl/processes/build-release.ts";
+import { buildRelease } from "../impl/processes/build-release.ts";
 import { measureRows, selectRows } from "./alternate-runs.ts";
 import { benchApplications } from "./applications.ts";
 import { benchAsync } from "./async.ts";
@@ -55,7 +55,7 @@ const isForServices = values.only.startsWith("services");
 if (isForServices || values.only === "") await benchServices(values.only, seconds, values.release);
 if (isForServices) process.exit();
 
-const getRelease = () => values.release ?? buildRelease(PREVIOUS_RELEASE, "package");
+const getRelease = () => values.release ?? buildRelease("package");
 const runs = Math.max(1, Number(values.runs));
 if (values.only === "startup" || values.only === "")
   console.log(`${benchStartup(runs, getRelease())}\n`);

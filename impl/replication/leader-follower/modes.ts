@@ -8,7 +8,6 @@
 // counts too, but never blocks a cluster that has enough nodes to write.
 
 import { lastIndex, termAt } from "../../kit/log/log.ts";
-import type { Tagged } from "../../kit/schema.ts";
 import {
   countRequiredCopies,
   type LeaderFollowerNode,
@@ -18,10 +17,6 @@ import {
 
 /** Releases up to 0.6.0 neither store nor send their mode. This one needs the most answers. */
 const ASSUMED_MODE: Mode = "semi-sync";
-
-/** Those releases also reject an `Append` that names a mode. */
-export const omitMode = ({ mode: _, ...message }: Tagged & { readonly mode?: Mode }): Tagged =>
-  message;
 
 /** The fields that the records `Epoch` and `Entries` have for modes. */
 interface StoredModes {

@@ -3,7 +3,13 @@ import type { Lsn, NodeId } from "../core.ts";
 import { supersedes } from "../incarnation.ts";
 import { findWritingRun } from "../run-history.ts";
 import { checkAddition, checkFirstMeeting } from "./first-meeting.ts";
-import { type ClusterIdentity, findAddedAt, type Hello, type NodeHello } from "./hello.ts";
+import {
+  type ClientHello,
+  type ClusterIdentity,
+  findAddedAt,
+  type Hello,
+  type NodeHello,
+} from "./hello.ts";
 import {
   createRefusal,
   foreignRefusal,
@@ -27,7 +33,13 @@ export interface HelloExpectations extends ClusterIdentity {
 /** Returns a refusal, or undefined if the hello is acceptable. */
 export const checkHello = (hello: Hello, expected: HelloExpectations): Refusal | undefined =>
   checkCluster(hello, expected) ??
-  (hello.role === "node" ? checkNodeIdentity(hello, expected) : undefined);
+  (hello.role === "node" ? checkNodeIdentity(hello, expected) : checkClient(hello));
+
+/** Such a client could report a write as refused, although a copy that it had resent has run. */
+const checkClient = ({ countsCopies }: ClientHello): Refusal | undefined =>
+  countsCopies
+    ? undefined
+    : createRefusal("version", "this client is from a release before 0.8.0; upgrade it");
 
 const checkCluster = (
   hello: Hello,

@@ -51,6 +51,7 @@ import {
   type NodeHello,
   type Origin,
   omitIfTooLong,
+  WIRE_VERSION,
 } from "./hello.ts";
 import { createRefusal, quote, type Refusal, wrongNodeRefusal } from "./refusal.ts";
 import { COPY_ADVICE, type OpenLink, Twins } from "./twins.ts";
@@ -143,6 +144,7 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
     cluster,
     protocol,
     version,
+    wireVersion: WIRE_VERSION,
     to,
     starts: progress?.starts,
     settings: options.settings,

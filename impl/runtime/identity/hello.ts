@@ -34,11 +34,20 @@ export interface MemberClaim {
   readonly configurations: readonly number[];
 }
 
+/**
+ * Counts the changes to what all nodes must understand, whatever their protocol. A release can refuse
+ * the nodes below some number, and only then drop its fallbacks for them. Nodes up to 0.12.0 send no
+ * number. They cannot be told apart, so all of them are let in for as long as 0.12.0 is.
+ */
+export const WIRE_VERSION = 1;
+
 /** The hello of a node. Its incarnation reveals whether its disk was wiped. */
 export interface NodeHello extends ClusterIdentity {
   readonly role: "node";
   readonly node: NodeId;
   readonly incarnation: string;
+  /** The sender's `WIRE_VERSION`. */
+  readonly wireVersion?: number | undefined;
   /** How far its log is durable. Earlier releases omit this. */
   readonly lsn?: Lsn | undefined;
   /** Its latest runs. The last one is the current run. */
@@ -90,6 +99,7 @@ export interface ClientHello extends ClusterIdentity {
   /**
    * A client may send a request twice, and one copy may take effect while the other is refused. This
    * client counts its copies, and so decides itself whether a refusal is final (../refused-copies.ts).
+   * A client that does not is refused.
    */
   readonly countsCopies?: true | undefined;
 }

@@ -76,12 +76,8 @@ export const requestBackup = (address: Address, security?: TlsCredentials): Back
   const connection = createConnection(socket, DEFAULT_LIMITS, {
     frame: ({ type, payload }) => {
       if (type === "refusal") {
-        const { code, why } = decodeRefusal(payload);
-        refusal =
-          code === "malformed"
-            ? "the node runs a release without backups; stop it, and back up its folder"
-            : why;
-        return connection.close(why);
+        refusal = decodeRefusal(payload).why;
+        return connection.close(refusal);
       }
       // The payload is valid only until more bytes arrive, so it is copied.
       const item = type === "part" ? Buffer.from(payload) : decodePayload(payload);

@@ -37,5 +37,5 @@ export const requestStatus = (
     connection.write(encodeFrame("hello", STATUS_REQUEST));
   });
 
-const describeRefusal = ({ code, why }: Refusal): string =>
-  `the node refused to report its status: ${why}${code === "malformed" ? "; earlier releases do not support this" : ""}`;
+const describeRefusal = ({ why }: Refusal): string =>
+  `the node refused to report its status: ${why}`;

@@ -124,7 +124,7 @@ export const shard = replicated({
     found: { rows: z.array(row), until: span.until },
     /**
      * The request is blocked by these transactions. Retry when they have ended. The answer to a
-     * `wait` with a timeout of 0 also has the `span` of the lock that the first of them blocks.
+     * `wait` also has the `span` of the lock that the first of them blocks.
      */
     waits: { for: names, span: z.object(span).optional() },
     /** The range belongs to another shard (`elsewhere`), or is about to (`moving`). */

@@ -1,6 +1,6 @@
 // Compares the writes per second with those of the previous release. Both clusters stay up, and are
 // loaded alternately, so that other work on the machine affects them equally.
-import { buildRelease, PREVIOUS_RELEASE } from "../../impl/processes/build-release.ts";
+import { buildRelease } from "../../impl/processes/build-release.ts";
 import { formatTable } from "../table.ts";
 import { readCpuTime } from "./measure.ts";
 import { createNodeStarter, OWN_PACKAGE } from "./quorate.ts";
@@ -43,7 +43,7 @@ export const benchAgainstRelease = async (
     process.stderr.write(`services/release/${name} ...\n`);
     const stores: Store[] = [];
     try {
-      for (const root of [OWN_PACKAGE, release ?? buildRelease(PREVIOUS_RELEASE, "package")])
+      for (const root of [OWN_PACKAGE, release ?? buildRelease("package")])
         stores.push(await startStore(name, root, createFolder(), createNodeStarter(root)));
       const [own, old] = await measureAlternately(stores, seconds);
       const format = (figure: "rate" | "cpu") => [

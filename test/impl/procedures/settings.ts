@@ -1,6 +1,5 @@
 // The procedures that restart nodes with other settings.
 import { readFileSync } from "node:fs";
-import { PREVIOUS_RELEASE, RELEASES } from "../processes/build-release.ts";
 import { importRelease } from "../processes/rolling-upgrade.ts";
 import { createAuthority } from "../runtime/tcp/certificates.ts";
 import {
@@ -83,12 +82,10 @@ const changeMode =
     return switchMode(site, to);
   };
 
-const upgradeToSync =
-  (commit: string): Script =>
-  async ({ site, service, begin }) => {
-    await begin({ release: await importRelease(commit, service) });
-    return switchMode(site, "sync");
-  };
+const upgradeToSync: Script = async ({ site, service, begin }) => {
+  await begin({ release: await importRelease(service) });
+  return switchMode(site, "sync");
+};
 
 export const settingProcedures: readonly Procedure[] = [
   {
@@ -160,10 +157,7 @@ export const settingProcedures: readonly Procedure[] = [
     loses: "with `async`, writes that a promoted node lacks",
     services: ["leader-follower"],
     needsRealNodes: true,
-    script: {
-      "from the previous release": upgradeToSync(PREVIOUS_RELEASE),
-      "from 0.6.0, which records no mode": upgradeToSync(RELEASES["0.6.0"]),
-    },
+    script: upgradeToSync,
   },
   {
     name: "Renew or withdraw certificates",

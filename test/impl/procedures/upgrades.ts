@@ -1,6 +1,5 @@
 // The procedures that restart nodes with other code.
 import assert from "node:assert/strict";
-import { PREVIOUS_RELEASE } from "../processes/build-release.ts";
 import { importRelease } from "../processes/rolling-upgrade.ts";
 import { sendPoison } from "./backups.ts";
 import { journalV1, journalV2, journalV2Alone, throwingJournal } from "./journal.ts";
@@ -86,7 +85,7 @@ export const upgradeProcedures: readonly Procedure[] = [
     services: [...LOGS, "database", "quorum-store", "two-phase-commit"],
     needsRealNodes: true,
     script: async ({ site, service, begin }) => {
-      await begin({ release: await importRelease(PREVIOUS_RELEASE, service) });
+      await begin({ release: await importRelease(service) });
       return restartEach(site, NODES.toReversed(), { release: undefined });
     },
   },

@@ -1,10 +1,8 @@
-// Upgrades a database from 0.3.0, whose answer to a `wait` has no `span`, while clients of both
-// releases run transactions.
+// Upgrades a database from the previous release, while clients of both releases run transactions.
 import { expect, onTestFinished, test } from "vitest";
 import * as current from "../../../impl/entries/database.ts";
 import { importRelease, NODES, runUnderLoad, startMixedCluster } from "./rolling-upgrade.ts";
 
-const RELEASE = "17b26397";
 const CALLS_PER_STAGE = 20;
 const PATIENCE_MS = 600_000;
 
@@ -12,10 +10,7 @@ const PATIENCE_MS = 600_000;
 const startWith = (release: typeof current) => (options: current.DatabaseOptions) =>
   release.startDatabase({ ...options, election: [2_000, 4_000] });
 
-/**
- * Lets a transaction time out on the second of its two keys, and returns its error. It then asks
- * the node which key is blocked, if it is of the current release.
- */
+/** Lets a transaction time out on the second of its two keys, and returns its error. */
 const timeOutOnLock = (database: current.Database, prefix: string): Promise<unknown> =>
   database.transaction(
     async (holder) => {
@@ -30,7 +25,7 @@ const timeOutOnLock = (database: current.Database, prefix: string): Promise<unkn
   );
 
 test("transactions of both releases commit once and time out cleanly during a rolling upgrade and a rollback", async () => {
-  const released = await importRelease<typeof current>(RELEASE, "database");
+  const released = await importRelease<typeof current>("database");
   const { peers, restart } = await startMixedCluster(startWith(released));
   const connect = (release: typeof current, ids: readonly string[]) => {
     const at = ids.map((id) => peers[id]);
@@ -61,15 +56,16 @@ test("transactions of both releases commit once and time out cleanly during a ro
   // A node passes on the leader's answer, so each client tries each node.
   const timeOutAtEachNode = (release: typeof current, name: string) =>
     Promise.all(NODES.map((id) => timeOutOnLock(connect(release, [id]), `${name} ${id}`)));
-  const expectTimeouts = (errors: unknown[], text: RegExp) => {
+  const expectTimeouts = (errors: unknown[]) => {
+    const text = /lock on the key "... . held", held by the transaction/;
     const timeout = { outcome: "aborted", message: expect.stringMatching(text) };
     expect(errors).toMatchObject(NODES.map(() => timeout));
   };
   const runStage = async (id: string, release: typeof current) => {
     const workers = clients.map((database) => () => append(database));
     await runUnderLoad(workers, () => restart(id, startWith(release)), CALLS_PER_STAGE);
-    expectTimeouts(await timeOutAtEachNode(released, "old"), /waiting for a lock/);
-    expectTimeouts(await timeOutAtEachNode(current, "new"), /held by the transaction/);
+    expectTimeouts(await timeOutAtEachNode(released, "old"));
+    expectTimeouts(await timeOutAtEachNode(current, "new"));
   };
 
   await runStage("a", current);
@@ -78,7 +74,6 @@ test("transactions of both releases commit once and time out cleanly during a ro
   await runStage("c", current);
   await runStage("a", current);
 
-  expectTimeouts(await timeOutAtEachNode(current, "new"), /lock on the key "new . held"/);
   const sort = (numbers: number[]) => numbers.sort((one, other) => one - other);
   for (const database of clients) {
     const [first, second] = await database.transaction((transaction) =>

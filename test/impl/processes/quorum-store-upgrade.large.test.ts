@@ -7,15 +7,12 @@ import {
   startStore,
 } from "../../../impl/entries/quorum-store.ts";
 import { getStored } from "../../../impl/replication/quorum-store/copies.ts";
-import { PREVIOUS_RELEASE } from "./build-release.ts";
 import { importRelease, NODES, runUnderLoad, startMixedCluster } from "./rolling-upgrade.ts";
 
-/** 0.3.0, which has no lineages, 0.4.0, and the latest. */
-const RELEASES = ["17b26397", "a39f7de2", PREVIOUS_RELEASE];
 const CALLS_PER_STAGE = 150;
 
-test.each(RELEASES)("every cas is right during an upgrade from %s and back", async (commit) => {
-  const released = await importRelease<{ startStore: typeof startStore }>(commit, "quorum-store");
+test("every cas is right during an upgrade from the previous release and back", async () => {
+  const released = await importRelease<{ startStore: typeof startStore }>("quorum-store");
   const startReleased = released.startStore;
   const { nodes: stores, restart } = await startMixedCluster(startReleased);
 

@@ -7,7 +7,6 @@ import * as lockEntry from "../../../impl/entries/lock-service.ts";
 import * as raftEntry from "../../../impl/entries/raft.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
-import { PREVIOUS_RELEASE } from "./build-release.ts";
 import {
   importRelease,
   type Placement,
@@ -90,7 +89,7 @@ const SERVICES: Record<string, Service> = {
 test.each(Object.entries(SERVICES))(
   "%s keeps its writes when disks are replaced during a rolling upgrade",
   async (entry, { current, start, connect, write }) => {
-    const released = await importRelease<object>(PREVIOUS_RELEASE, entry);
+    const released = await importRelease<object>(entry);
     const replaced = new Set<string | undefined>();
     const startWith =
       (release: object, join = false) =>

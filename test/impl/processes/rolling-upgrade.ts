@@ -12,11 +12,9 @@ import { buildRelease } from "./build-release.ts";
 
 export const NODES: readonly string[] = ["a", "b", "c"];
 
-/** Builds a commit, and imports one of its entry points, such as `database`. */
-export const importRelease = <Entry>(commit: string, entry: string): Promise<Entry> => {
-  const folder = buildRelease(commit);
-  return import(pathToFileURL(join(folder, `dist/impl/entries/${entry}.js`)).href);
-};
+/** Imports an entry point of the previous release, such as `database`. */
+export const importRelease = <Entry>(entry: string): Promise<Entry> =>
+  import(pathToFileURL(join(buildRelease(), `dist/impl/entries/${entry}.js`)).href);
 
 export type Placement = Pick<CommonStartOptions, "id" | "peers" | "data" | "log">;
 type Start<Node> = (options: Placement) => Promise<Node>;

@@ -11,7 +11,7 @@ import { builtCommand } from "../../build.setup.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import type { Untyped } from "../kit/machine/logs.ts";
 import { createAuthority } from "../runtime/tcp/certificates.ts";
-import { buildRelease, PREVIOUS_RELEASE } from "./build-release.ts";
+import { buildRelease } from "./build-release.ts";
 import { kill, type Process, spawnProcess } from "./processes.ts";
 import { runCommand, waitUntilReady } from "./quorate-run.ts";
 import { NODES, runUnderLoad } from "./rolling-upgrade.ts";
@@ -29,7 +29,7 @@ test.each<[service: string, flags: string[], connect: Connect]>([
 ])(
   "%s with TLS keeps every write during an upgrade and a rollback",
   async (service, flags, connectTo) => {
-    const releasedCommand = join(buildRelease(PREVIOUS_RELEASE), "dist/checker/cli/main.js");
+    const releasedCommand = join(buildRelease(), "dist/checker/cli/main.js");
     const tls = createAuthority().issue("node");
     const tlsFlags = [`--tls-cert=${tls.cert}`, `--tls-key=${tls.key}`, `--tls-ca=${tls.ca}`];
     const folder = temporaryFolder();

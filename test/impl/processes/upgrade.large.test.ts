@@ -1,18 +1,16 @@
 // Upgrades running clusters from the previous release, as docs/how-to/upgrade.md describes.
 // That release is built from the repository's history, so a shallow clone cannot run this.
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import * as current from "../../../impl/entries/multi-leader.ts";
 import * as paxosEntry from "../../../impl/entries/multi-paxos.ts";
 import * as commitEntry from "../../../impl/entries/two-phase-commit.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
 import { until } from "../../support/until.ts";
-import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "./build-release.ts";
+import { buildRelease } from "./build-release.ts";
 import { runCommand } from "./quorate-run.ts";
 import { type RaftCluster, startClients, startRaftCluster } from "./raft-cluster.ts";
 import {
@@ -22,10 +20,6 @@ import {
   startMixedCluster,
 } from "./rolling-upgrade.ts";
 
-/** 0.2.0, the last release that refuses new keys at its limit, and does not evict old ones. */
-const RELEASE_WITHOUT_EVICTION = "11b5da1a";
-/** 0.5.0, whose coordinator refuses a transaction that has only work. */
-const RELEASE_WITHOUT_WORK_ALONE = RELEASES["0.5.0"];
 const NODES = ["a", "b", "c"];
 
 /** A busy machine must not cause elections. */
@@ -34,13 +28,6 @@ const FLAGS = ["--election", "[2000,4000]"];
 /** Together these are large enough for snapshots to be streamed. */
 const LARGE_KEYS = ["l1", "l2", "l3", "l4", "l5", "l6"];
 const largeValue = (key: string) => key.padEnd(400_000, "x");
-
-/** Builds a commit, and starts all nodes with it. */
-const startReleasedCluster = async (commit: string) => {
-  const folder = buildRelease(commit);
-  const command = join(folder, "dist/checker/cli/main.js");
-  return { folder, cluster: await startRaftCluster(NODES, NODES.length, command, FLAGS) };
-};
 
 /** Writes more entries than the leader keeps, so that a node that is down will need a snapshot. */
 const outrunLog = async ({ client }: RaftCluster) => {
@@ -63,7 +50,8 @@ const expectCaughtUp = async (cluster: RaftCluster, node: string) => {
 };
 
 test("a Raft cluster stays linearizable during a rolling upgrade from the previous release", async () => {
-  const { cluster } = await startReleasedCluster(PREVIOUS_RELEASE);
+  const releasedCommand = join(buildRelease(), "dist/checker/cli/main.js");
+  const cluster = await startRaftCluster(NODES, NODES.length, releasedCommand, FLAGS);
   for (const key of LARGE_KEYS) await cluster.client.put({ key, value: largeValue(key) });
   const clients = startClients(cluster, 4);
   const restart = async (node: string, start: (node: string) => Promise<void>) => {
@@ -86,54 +74,8 @@ test("a Raft cluster stays linearizable during a rolling upgrade from the previo
   expect(await runCommand("status", "--at", at)).toEqual([0, expect.not.stringMatching(/alarm/i)]);
 });
 
-test("a cluster that refuses new keys recovers once its last node is upgraded", async () => {
-  // Both releases find this text and allow about 3,000 clients and keys, but V8 keeps its heap.
-  vi.stubEnv("NODE_OPTIONS", "--title=--max-old-space-size=8");
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const { folder, cluster } = await startReleasedCluster(RELEASE_WITHOUT_EVICTION);
-  const released: typeof import("../../../impl/entries/raft.ts") = await import(
-    pathToFileURL(join(folder, "dist/impl/entries/raft.js")).href
-  );
-  const at = Object.values(cluster.addresses);
-  const oldClient = released.connect(released.raft(released.keyValue), { at, timeoutMs: 120_000 });
-  onTestFinished(() => oldClient.close());
-  const putOnce = (idempotencyKey: string) =>
-    oldClient.put({ key: "k", value: "v" }, { idempotencyKey });
-  let keys = 0;
-  const firstResults: object[] = [];
-  const putNewKeys = async () => {
-    const results = await Promise.all(Array.from({ length: 250 }, () => putOnce(`key ${keys++}`)));
-    firstResults.push(...results);
-    return results.every(({ type }) => type === "value");
-  };
-  while (await putNewKeys());
-  // A retry cannot supply the expected result. A follower passes the leader's answer on before it has
-  // applied the write, and until then the old release refuses that key as a new one.
-  const recentKey = `key ${keys - 251}`;
-  const recentResult = firstResults[keys - 251];
-  expect(recentResult).toMatchObject({ type: "value" });
-
-  for (const node of NODES) {
-    await until("a node refuses", async () => !(await putNewKeys()), 120_000);
-    expect((await requestStatus(cluster.addresses.a, 60_000)).sessions?.evicted ?? 0).toBe(0);
-    await cluster.kill(node);
-    await cluster.upgrade(node);
-  }
-  await until("new keys are accepted", putNewKeys, 120_000);
-  for (let round = 0; round < 4; round++) expect(await putNewKeys()).toBe(true);
-
-  await cluster.kill(...NODES);
-  await Promise.all(NODES.map((node) => cluster.start(node)));
-  expect(await putOnce(recentKey)).toEqual(recentResult);
-  for (const client of [oldClient, cluster.client])
-    expect(await client.delete({ key: "k" })).toMatchObject({ type: "value" });
-  const status = await requestStatus(cluster.addresses[await cluster.leader()], 60_000);
-  expect(status.sessions?.evicted).toBeGreaterThan(500);
-  expect(status.alarms).toBeUndefined();
-});
-
 test("multi-leader's anti-entropy repairs in both directions during a rolling upgrade", async () => {
-  const released = await importRelease<typeof current>(PREVIOUS_RELEASE, "multi-leader");
+  const released = await importRelease<typeof current>("multi-leader");
   const [OFTEN_MS, NEVER_MS] = [50, 3_600_000];
   const startWith =
     ({ start, multiLeader }: typeof current, compareMs: number) =>
@@ -179,7 +121,7 @@ test("multi-leader's anti-entropy repairs in both directions during a rolling up
 });
 
 test("Multi-Paxos keeps large writes during a rolling upgrade, and a restart of all nodes", async () => {
-  const released = await importRelease<typeof paxosEntry>(PREVIOUS_RELEASE, "multi-paxos");
+  const released = await importRelease<typeof paxosEntry>("multi-paxos");
   const startWith =
     ({ start, multiPaxos, keyValue }: typeof paxosEntry) =>
     (placement: Placement) =>
@@ -209,72 +151,64 @@ test("Multi-Paxos keeps large writes during a rolling upgrade, and a restart of 
     expect(await nodes[NODES[i % 3]].get({ key: `k${i}` })).toMatchObject({ value: valueAt(i) });
 });
 
-test.each([PREVIOUS_RELEASE, RELEASE_WITHOUT_WORK_ALONE])(
-  "two-phase commit stays atomic during a rolling upgrade from %s",
-  async (release) => {
-    const released = await importRelease<typeof commitEntry>(release, "two-phase-commit");
-    const createManager = () => {
-      const [prepared, done] = [new Map<string, string>(), [] as string[]];
-      return {
-        done,
-        prepare: (name: string, work: string) => void prepared.set(name, work),
-        commit: (name: string) => {
-          if (isCommitBroken) throw new Error("the database is down");
-          if (prepared.has(name)) done.push(prepared.get(name) as string);
-          prepared.delete(name);
-        },
-        abort: (name: string) => void prepared.delete(name),
-        recover: () => [...prepared.keys()],
-      };
+test("two-phase commit stays atomic during a rolling upgrade", async () => {
+  const released = await importRelease<typeof commitEntry>("two-phase-commit");
+  const createManager = () => {
+    const [prepared, done] = [new Map<string, string>(), [] as string[]];
+    return {
+      done,
+      prepare: (name: string, work: string) => void prepared.set(name, work),
+      commit: (name: string) => {
+        if (isCommitBroken) throw new Error("the database is down");
+        if (prepared.has(name)) done.push(prepared.get(name) as string);
+        prepared.delete(name);
+      },
+      abort: (name: string) => void prepared.delete(name),
+      recover: () => [...prepared.keys()],
     };
-    let isCommitBroken = false;
-    const managers = new Map(["b", "c"].map((store) => [store, createManager()]));
-    const startWith =
-      ({ startCommitNode }: typeof commitEntry) =>
-      ({ id = "", peers = {}, ...placement }: Placement) => {
-        const resource = managers.get(id);
-        const config = { milliseconds: { votes: [5_000, 6_000] } } as const;
-        const common = { ...placement, id, peers, config, coordinator: "a" };
-        return startCommitNode({
-          ...common,
-          ...(resource && { resource, ...(release === PREVIOUS_RELEASE && { sweep: true }) }),
-        });
-      };
-    const { peers, nodes, restart } = await startMixedCluster(startWith(released));
-    const [oldClient, newClient] = [released, commitEntry].map(({ connectCommit }) => {
-      const client = connectCommit({ at: [peers.a], timeoutMs: 60_000 });
-      onTestFinished(client.close);
-      return client;
-    });
-    const [from, to] = ["b", "c"].map((store) => ({ store, account: "x" }));
-    await nodes.b.open({ account: "x", amount: 1_000_000 });
-    await nodes.c.open({ account: "x", amount: 0 });
-    const order = (id: string) => ({ id, work: ["b", "c"].map((store) => ({ store, work: id })) });
-    const paid: string[] = [];
-    let orders = 0;
-    const pay = async () => {
-      const id = `order ${orders++}`;
-      const { type } = await oldClient.transaction({ ...order(id), from, to, amount: 1 });
-      if (type === "committed") paid.push(id);
+  };
+  let isCommitBroken = false;
+  const managers = new Map(["b", "c"].map((store) => [store, createManager()]));
+  const startWith =
+    ({ startCommitNode }: typeof commitEntry) =>
+    ({ id = "", peers = {}, ...placement }: Placement) => {
+      const resource = managers.get(id);
+      const config = { milliseconds: { votes: [5_000, 6_000] } } as const;
+      const common = { ...placement, id, peers, config, coordinator: "a" };
+      return startCommitNode({
+        ...common,
+        ...(resource && { resource, sweep: true }),
+      });
     };
+  const { peers, nodes, restart } = await startMixedCluster(startWith(released));
+  const oldClient = released.connectCommit({ at: [peers.a], timeoutMs: 60_000 });
+  onTestFinished(oldClient.close);
+  const [from, to] = ["b", "c"].map((store) => ({ store, account: "x" }));
+  await nodes.b.open({ account: "x", amount: 1_000_000 });
+  await nodes.c.open({ account: "x", amount: 0 });
+  const order = (id: string) => ({ id, work: ["b", "c"].map((store) => ({ store, work: id })) });
+  const paid: string[] = [];
+  let orders = 0;
+  const pay = async () => {
+    const id = `order ${orders++}`;
+    const { type } = await oldClient.transaction({ ...order(id), from, to, amount: 1 });
+    if (type === "committed") paid.push(id);
+  };
 
-    if (release === RELEASE_WITHOUT_WORK_ALONE)
-      await expect(newClient.transaction(order("early"))).rejects.toThrow();
-    await runUnderLoad([pay], () => restart("a", startWith(commitEntry)), 10);
-    // The old coordinator must finish a transaction of work alone that the new one has decided.
-    isCommitBroken = true;
-    expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
-    await restart("a", startWith(released));
-    isCommitBroken = false;
-    for (const id of ["b", "a", "c"])
-      await runUnderLoad([pay], () => restart(id, startWith(commitEntry)), 10);
-    expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
+  await runUnderLoad([pay], () => restart("a", startWith(commitEntry)), 10);
+  // The old coordinator must finish a transaction of work alone that the new one has decided.
+  isCommitBroken = true;
+  expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
+  await restart("a", startWith(released));
+  isCommitBroken = false;
+  for (const id of ["b", "a", "c"])
+    await runUnderLoad([pay], () => restart(id, startWith(commitEntry)), 10);
+  expect(await nodes.a.transaction(order("alone"))).toEqual({ type: "committed" });
 
-    for (const { recover, done } of managers.values()) {
-      await until("the work is finished", () => recover().length === 0, 60_000);
-      expect(done.toSorted()).toEqual([...paid, "alone"].sort());
-    }
-    expect(paid.length).toBeGreaterThan(20);
-    expect(await nodes.c.balance({ account: "x" })).toMatchObject({ amount: paid.length });
-  },
-);
+  for (const { recover, done } of managers.values()) {
+    await until("the work is finished", () => recover().length === 0, 60_000);
+    expect(done.toSorted()).toEqual([...paid, "alone"].sort());
+  }
+  expect(paid.length).toBeGreaterThan(20);
+  expect(await nodes.c.balance({ account: "x" })).toMatchObject({ amount: paid.length });
+});

@@ -210,20 +210,6 @@ test("each group of the database evicts its own sessions", () => {
   expect(request("a", forget, 2, nameClient("client", 1)).result.type).toBe("done");
 });
 
-test("a node warns once that a client of an earlier release writes to a cluster that evicts", () => {
-  const warnings: string[] = [];
-  const onEvent = ({ text }: Untyped) => warnings.push(text);
-  const { start, request, putNewKeys } = createStore("raft", { maxSessions: 3, onEvent }, ["a"]);
-  start("a");
-  request("a", put);
-  putNewKeys(5);
-  request("a", { type: "get", key: "k" });
-  request("a", put, 1, nameClient("new", 1));
-  expect(warnings).toEqual([]);
-  expect([request("a", put).version, request("a", put).version]).toEqual([8, 9]);
-  expect(warnings).toEqual([expect.stringContaining("Upgrade the client")]);
-});
-
 test.for([
   { type: "$evictSessions", round: 0, sessions: [], replica: 0 },
   { ...put, $birth: -1 },

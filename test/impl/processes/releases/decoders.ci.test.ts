@@ -1,4 +1,4 @@
-// Whatever a node or client can send must pass the decoders of the last two releases, and the
+// Whatever a node or client can send must pass the decoders of the previous release, and the
 // reverse. The samples come from the sender's schemas, so they include messages that runs rarely
 // reach. Messages and replies cross a real connection between the two releases' own code.
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -14,7 +14,6 @@ import type { TransportOptions } from "../../../../impl/runtime/tcp/transport.ts
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import {
   importReleasedModule,
-  LAST_TWO_VERSIONS,
   listProtocols,
   loadProtocol,
   loadRelease,
@@ -58,27 +57,30 @@ const openEndpoint = async (
     message: () => undefined,
     request: () => undefined,
     ...overrides,
-    limits: { ...node.limits, repeatBytes: Number.POSITIVE_INFINITY, ...overrides.limits },
+    limits: { ...node.limits, repeatBytes: Number.POSITIVE_INFINITY },
   });
   onTestFinished(transport.close);
   return { protocol, transport, isMessage };
 };
 
+/** Raft's `Commit` is in the schema of 0.12.0, but no node of that release sends it. */
+const isUnsentCommit = (message: Tagged): boolean =>
+  JSON.stringify(message).includes('{"type":"Commit","index":');
+
 /** Sends every sample of a message. Rejects with the receiver's reason if it closes the connection. */
-const sendMessages = async (from: Version, to: Version, name: string, limits = {}) => {
-  const { protocol, transport, isMessage } = await openEndpoint(from, name, "a", { limits });
+const sendMessages = async (from: Version, to: Version, name: string) => {
+  const { protocol, transport, isMessage } = await openEndpoint(from, name, "a");
   const sent = [
     ...listVariantSamples(protocol.schema.messages, name),
     ...(listSamples(gossipMessage, "$gossip") as Tagged[]),
   ]
     // Not every protocol has a supervisor, and a node sends some messages only to itself.
-    .filter((message) => isMessage(message));
+    .filter((message) => isMessage(message) && !isUnsentCommit(message));
   const received: Tagged[] = [];
   let finish: (problem?: string) => void;
   const finished = new Promise<string | undefined>((resolve) => (finish = resolve));
   const receiver = await openEndpoint(to, name, "b", {
     peers: { a: transport.address },
-    limits,
     message: (_, message) => received.push(message) === sent.length && finish(),
     event: (event) => event.kind === "closed" && finish(event.why),
   });
@@ -129,6 +131,7 @@ const NODE_HELLO: Required<NodeHello> = {
   role: "node",
   node: "a",
   incarnation: "1",
+  wireVersion: 1,
   lsn: 1,
   starts: [["1", 0]],
   origin: "1",
@@ -167,82 +170,59 @@ const NO_ANSWER: Required<NoAnswer> = {
   isOnArrival: true,
 };
 
-for (const version of LAST_TWO_VERSIONS) {
-  const names = listProtocols(await loadRelease(version));
-  const directions: [Version, Version][] = [
-    ["the current code", version],
-    [version, "the current code"],
-  ];
+const version: Version = "the previous release";
+const names = listProtocols(await loadRelease(version));
+const directions: [Version, Version][] = [
+  ["the current code", version],
+  [version, "the current code"],
+];
 
-  describe.each(directions)("from %s to %s", (from, to) => {
-    test.each(names)("every message, command and result of %s is accepted", async (name) => {
-      const messages = await sendMessages(from, to, name);
-      expect(messages.received).toEqual(messages.sent);
-      expect(await listRejectedCommands(from, to, name)).toEqual([]);
-      const results = await sendResults(from, to, name);
-      expect(results.received).toEqual(results.sent);
-    });
-
-    test("a hello with all fields is accepted", async () => {
-      const [{ encodeHello }, { decodeHello }] = [await loadRelease(from), await loadRelease(to)];
-      for (const hello of [NODE_HELLO, { ...NODE_HELLO, origin: null }, CLIENT_HELLO])
-        expect(decodeHello(encodeHello(hello))).toEqual(hello);
-    });
-
-    test("every refusal keeps its code and reason", async () => {
-      const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
-      for (const code of REFUSAL_CODES) {
-        const payload = sender.encodeRefusal({ code, ...REFUSAL_DETAILS });
-        expect(receiver.decodeRefusal(payload)).toMatchObject({ code, why: REFUSAL_DETAILS.why });
-      }
-    });
-
-    test("an operator's requests for the status and for a backup are recognized", async () => {
-      const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
-      const { transport } = await openEndpoint(to, "paxos", "a");
-      expect(await sender.requestStatus(transport.address, 120_000)).toMatchObject({ node: "a" });
-      expect(receiver.isBackupRequest(sender.BACKUP_REQUEST)).toBe(true);
-    });
+describe.each(directions)("from %s to %s", (from, to) => {
+  test.each(names)("every message, command and result of %s is accepted", async (name) => {
+    const messages = await sendMessages(from, to, name);
+    expect(messages.received).toEqual(messages.sent);
+    expect(await listRejectedCommands(from, to, name)).toEqual([]);
+    const results = await sendResults(from, to, name);
+    expect(results.received).toEqual(results.sent);
   });
 
-  test(`a client of ${version} recognizes that a node gives up on a request`, async () => {
-    type Module = typeof import("../../../../impl/runtime/no-answer.ts");
-    const { isNoAnswer } = await importReleasedModule<Module>(version, "runtime/no-answer");
-    expect(isNoAnswer(NO_ANSWER)).toBe(true);
+  test("a hello with all fields is accepted", async () => {
+    const [{ encodeHello }, { decodeHello }] = [await loadRelease(from), await loadRelease(to)];
+    for (const hello of [NODE_HELLO, { ...NODE_HELLO, origin: null }, CLIENT_HELLO])
+      expect(decodeHello(encodeHello(hello))).toEqual(hello);
   });
 
-  test(`a client of ${version} gets \`refused\` for a write that is refused on arrival`, async () => {
-    const result = { type: "refused", why: "the queue is full" };
-    const { transport } = await openEndpoint("the current code", "raft", "a", {
-      request: (session, seq): void =>
-        transport.reply(session, seq, toClientReply({ result, isOnArrival: true })),
-    });
-    const { connect } = await loadRelease(version);
-    const client = connect(await loadProtocol(version, "raft"), { at: [transport.address] });
-    onTestFinished(client.close);
-    const put = client.commands.put as (fields: object) => Promise<unknown>;
-    expect(await put({ key: "k", value: "v" })).toEqual(result);
+  test("every refusal keeps its code and reason", async () => {
+    const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
+    for (const code of REFUSAL_CODES) {
+      const payload = sender.encodeRefusal({ code, ...REFUSAL_DETAILS });
+      expect(receiver.decodeRefusal(payload)).toMatchObject({ code, why: REFUSAL_DETAILS.why });
+    }
   });
-}
 
-test("0.6.0 rejects the `Append` of a leader-follower leader of 0.7.0", async () => {
-  await expect(sendMessages("0.7.0", "0.6.0", "leader-follower")).rejects.toThrow(
-    /not a valid message of leader-follower.*"Append"/,
-  );
+  test("an operator's requests for the status and for a backup are recognized", async () => {
+    const [sender, receiver] = [await loadRelease(from), await loadRelease(to)];
+    const { transport } = await openEndpoint(to, "paxos", "a");
+    expect(await sender.requestStatus(transport.address, 120_000)).toMatchObject({ node: "a" });
+    expect(receiver.isBackupRequest(sender.BACKUP_REQUEST)).toBe(true);
+  });
 });
 
-test("a message of leader-follower loses its `mode` on the way to 0.6.0", async () => {
-  const { sent, received } = await sendMessages("the current code", "0.6.0", "leader-follower");
-  expect(received).toEqual(sent.map((message) => ({ ...message, mode: undefined })));
+test(`a client of ${version} recognizes that a node gives up on a request`, async () => {
+  type Module = typeof import("../../../../impl/runtime/no-answer.ts");
+  const { isNoAnswer } = await importReleasedModule<Module>("runtime/no-answer");
+  expect(isNoAnswer(NO_ANSWER)).toBe(true);
 });
 
-test("a message that spans several frames also loses its `mode` on the way to 0.6.0", async () => {
-  const limits = { frameBytes: 32, messageBytes: 2 ** 20 };
-  const { sent, received } = await sendMessages(
-    "the current code",
-    "0.6.0",
-    "leader-follower",
-    limits,
-  );
-  expect(received).toEqual(sent.map((message) => ({ ...message, mode: undefined })));
+test(`a client of ${version} gets \`refused\` for a write that is refused on arrival`, async () => {
+  const result = { type: "refused", why: "the queue is full" };
+  const { transport } = await openEndpoint("the current code", "raft", "a", {
+    request: (session, seq): void =>
+      transport.reply(session, seq, toClientReply({ result, isOnArrival: true })),
+  });
+  const { connect } = await loadRelease(version);
+  const client = connect(await loadProtocol(version, "raft"), { at: [transport.address] });
+  onTestFinished(client.close);
+  const put = client.commands.put as (fields: object) => Promise<unknown>;
+  expect(await put({ key: "k", value: "v" })).toEqual(result);
 });

@@ -1,17 +1,17 @@
-// Probes and signs of life reuse older messages. Nodes of the last two releases must accept them,
+// Probes and signs of life reuse older messages. Nodes of the previous release must accept them,
 // and react as the sender expects. Each node here runs the handlers of its own release.
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../kit/machine/logs.ts";
 import { timedCluster } from "../../kit/timed-cluster.ts";
-import { LAST_TWO_VERSIONS, loadProtocol, loadRelease, type Version } from "./release.ts";
+import { loadProtocol, loadRelease } from "./release.ts";
 
 const PUT = { type: "put", key: "k", value: "v" } as never;
 
 /** Starts a cluster in which a leads, and only the `upgraded` nodes run the current code. */
-const startCluster = async (version: Version, name: string, upgraded: string, nodes = "abc") => {
+const startCluster = async (name: string, upgraded: string, nodes = "abc") => {
   const current: Untyped = await loadProtocol("the current code", name);
-  const released: Untyped = await loadProtocol(version, name);
-  const { isMessage } = (await loadRelease(version)).buildNodeOptions(released, {
+  const released: Untyped = await loadProtocol("the previous release", name);
+  const { isMessage } = (await loadRelease("the previous release")).buildNodeOptions(released, {
     self: "a",
     peers: { a: { host: "127.0.0.1", port: 0 } },
     data: "",
@@ -29,9 +29,9 @@ const startCluster = async (version: Version, name: string, upgraded: string, no
   return { ...cluster, getLeadership: () => current.leadership(cluster.stateOf("a")) };
 };
 
-describe.each(LAST_TWO_VERSIONS)("beside nodes of %s", (version) => {
+describe("beside nodes of the previous release", () => {
   test("an idle Multi-Paxos leader stays, until it receives nothing", async () => {
-    const { run, request, getLeadership } = await startCluster(version, "multi-paxos", "a");
+    const { run, request, getLeadership } = await startCluster("multi-paxos", "a");
     run(5_000);
     expect(getLeadership()).toEqual({ role: "leader", leader: "a", term: 1 });
     const replies = request("c", PUT);
@@ -40,7 +40,7 @@ describe.each(LAST_TWO_VERSIONS)("beside nodes of %s", (version) => {
   });
 
   test("Zab's followers keep their leader while their disks are busy", async () => {
-    const cluster = await startCluster(version, "zab", "bc");
+    const cluster = await startCluster("zab", "bc");
     for (const node of "bc") cluster.stallDisk(node);
     const replies = cluster.request("a", PUT);
     cluster.run(2_000);
@@ -52,7 +52,7 @@ describe.each(LAST_TWO_VERSIONS)("beside nodes of %s", (version) => {
   });
 
   test("a primary replaces a backup that it cannot reach", async () => {
-    const { send, run, request, stateOf } = await startCluster(version, "primary-backup", "a");
+    const { send, run, request, stateOf } = await startCluster("primary-backup", "a");
     send("a", "c", { type: "views", of: 0, message: { type: "TimeoutNow", term: 1 } });
     run(200);
     expect(stateOf("a").views.leader).toBe("c");
@@ -63,7 +63,7 @@ describe.each(LAST_TWO_VERSIONS)("beside nodes of %s", (version) => {
   });
 
   test("a leader of the view server that reaches no holder of the state hands over", async () => {
-    const cluster = await startCluster(version, "primary-backup", "e", "abcde");
+    const cluster = await startCluster("primary-backup", "e", "abcde");
     const { send, run, request, stateOf, crash } = cluster;
     send("a", "e", { type: "views", of: 0, message: { type: "TimeoutNow", term: 1 } });
     run(200);

@@ -8,9 +8,7 @@ import { createRealWorld } from "../../procedures/real-world.ts";
 import { runProcedure } from "../../procedures/run.ts";
 import { LOGS, type ServiceName } from "../../procedures/services.ts";
 import type { Site } from "../../procedures/site.ts";
-import { RELEASES } from "../build-release.ts";
 import { importRelease } from "../rolling-upgrade.ts";
-import { LAST_TWO_VERSIONS } from "./release.ts";
 
 const SERVICES: readonly ServiceName[] = isLarge
   ? [...LOGS, "database", "quorum-store", "two-phase-commit"]
@@ -65,21 +63,20 @@ const changeRelease = async (site: Site, service: ServiceName, release?: object)
   await restart(last);
 };
 
-for (const version of LAST_TWO_VERSIONS)
-  test.each(SERVICES)(
-    `%s keeps serving from ${version} and back, with the leader first and failovers halfway`,
-    async (service) => {
-      const release = await importRelease<object>(RELEASES[version], service);
-      const script: Script = async ({ site, begin }) => {
-        // A failover waits this long for the node that is down.
-        const config = { patience: [300, 450] };
-        await begin({ release, ...(service === "leader-follower" && { config }) });
-        await changeRelease(site, service);
-        await changeRelease(site, service, release);
-        return [];
-      };
-      const world = createRealWorld();
-      await runProcedure(world, service, script, { seed: 0, crashAt: "none" });
-      expect(world.listDecodingErrors()).toEqual([]);
-    },
-  );
+test.each(SERVICES)(
+  "%s keeps serving from the previous release and back, with the leader first and failovers halfway",
+  async (service) => {
+    const release = await importRelease<object>(service);
+    const script: Script = async ({ site, begin }) => {
+      // A failover waits this long for the node that is down.
+      const config = { patience: [300, 450] };
+      await begin({ release, ...(service === "leader-follower" && { config }) });
+      await changeRelease(site, service);
+      await changeRelease(site, service, release);
+      return [];
+    };
+    const world = createRealWorld();
+    await runProcedure(world, service, script, { seed: 0, crashAt: "none" });
+    expect(world.listDecodingErrors()).toEqual([]);
+  },
+);

@@ -1,4 +1,4 @@
-// Gives the current code and each earlier release the same interface to their encoders and decoders.
+// Gives the current code and the previous release the same interface to their encoders and decoders.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as protocols from "../../../../impl/cli/kit-protocols.ts";
@@ -14,7 +14,7 @@ import * as refusal from "../../../../impl/runtime/tcp/refusal.ts";
 import * as status from "../../../../impl/runtime/tcp/request-status.ts";
 import * as transport from "../../../../impl/runtime/tcp/transport.ts";
 import * as keyValue from "../../../../impl/storage/key-value/key-value.ts";
-import { buildRelease, PREVIOUS_RELEASE, RELEASES } from "../build-release.ts";
+import { buildRelease } from "../build-release.ts";
 
 const CURRENT_CODE = {
   ...protocols,
@@ -30,7 +30,7 @@ const CURRENT_CODE = {
   ...keyValue,
 };
 
-/** The paths of the same modules in the earlier releases. */
+/** The paths of the same modules in the previous release. */
 const RELEASED_MODULES = [
   // This gives `keyValue`, whose own file is not in the same folder in every release.
   "entries/raft",
@@ -47,26 +47,16 @@ const RELEASED_MODULES = [
 ];
 
 export type Release = typeof CURRENT_CODE;
-export type Version = keyof typeof RELEASES | "the current code";
+export type Version = "the previous release" | "the current code";
 export type AnyProtocol = Protocol<Schema, unknown>;
 
-const previousIndex = Object.values<string>(RELEASES).indexOf(PREVIOUS_RELEASE);
-
-export const LAST_TWO_VERSIONS = Object.keys(RELEASES).slice(
-  previousIndex - 1,
-  previousIndex + 1,
-) as (keyof typeof RELEASES)[];
-
-/** Imports a module of a release, by its path in impl/ without the extension. */
-export const importReleasedModule = <Module>(
-  version: keyof typeof RELEASES,
-  path: string,
-): Promise<Module> =>
-  import(pathToFileURL(join(buildRelease(RELEASES[version]), `dist/impl/${path}.js`)).href);
+/** Imports a module of the previous release, by its path in impl/ without the extension. */
+export const importReleasedModule = <Module>(path: string): Promise<Module> =>
+  import(pathToFileURL(join(buildRelease(), `dist/impl/${path}.js`)).href);
 
 export const loadRelease = async (version: Version): Promise<Release> => {
   if (version === "the current code") return CURRENT_CODE;
-  const modules = RELEASED_MODULES.map((path) => importReleasedModule(version, path));
+  const modules = RELEASED_MODULES.map((path) => importReleasedModule(path));
   return Object.assign({}, ...(await Promise.all(modules)));
 };
 

@@ -17,7 +17,7 @@ import {
   tx,
 } from "../../commit/two-phase-commit/test-site.ts";
 import type { Untyped } from "../../kit/machine/logs.ts";
-import { importReleasedModule, LAST_TWO_VERSIONS, loadProtocol } from "./release.ts";
+import { importReleasedModule, loadProtocol } from "./release.ts";
 
 const ACCOUNTS = 10_500;
 const config: Untyped = commitConfig({
@@ -83,10 +83,9 @@ const expectCompacted = async (self: string, { log, memory }: ReturnType<typeof 
   expect(kept[0]).toEqual({ type: "$checkpoint", step: "begin" });
   expect(findAbandonedRecords(kept).size).toBe(0);
   expect(replay(self, kept)).toBe(expected);
-  for (const version of LAST_TWO_VERSIONS) {
-    const kit = await importReleasedModule<typeof cores>(version, "kit/create-core");
-    expect(replay(self, kept, kit, await loadProtocol(version, "two-phase-commit"))).toBe(expected);
-  }
+  const kit = await importReleasedModule<typeof cores>("kit/create-core");
+  const released = await loadProtocol("the previous release", "two-phase-commit");
+  expect(replay(self, kept, kit, released)).toBe(expected);
 };
 
 test("a store keeps the changes that it makes during a checkpoint, wherever it crashes", async () => {

@@ -91,6 +91,12 @@ describe("a node gives a reason and closes the connection when it refuses a hell
       "cluster",
       'cluster "zoo" does not match',
     ],
+    [
+      "a client that does not count the copies of its requests",
+      { role: "client", session: "s" },
+      "version",
+      "this client is from a release before 0.8.0; upgrade it",
+    ],
   ])("%s", async (_, hello, code, reason) => {
     const ann = await startEchoNode("ann", { met: new Map([["bob", "disk of bob"]]) });
     const connection = connectRaw(ann.transport.address);

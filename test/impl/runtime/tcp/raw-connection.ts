@@ -71,4 +71,4 @@ export const helloFrame = (hello: Partial<Hello> = {}): Buffer =>
   );
 
 export const clientHello = (session: string): Buffer =>
-  helloFrame({ role: "client", session } as Partial<Hello>);
+  helloFrame({ role: "client", session, countsCopies: true } as Partial<Hello>);

@@ -90,12 +90,12 @@ test("a list that times out names its range, even with no patience at all", asyn
   );
 });
 
-test("only a wait without a timeout gets a span, which earlier clients would reject", () => {
+test("the answer to a wait names the blocked span, whatever its timeout", () => {
   const state = shard.initial();
   const [holder, waiter] = [1, 2].map((startMs) => formatTransactionName(startMs, "x", 0));
   for (const name of [holder, waiter]) getTables(state).locks.acquire(name, onKey("k"), true);
   const ask = (timeoutMs: number) =>
     shard.apply.wait(state, { type: "wait", transaction: waiter, until: "granted", timeoutMs });
-  expect(ask(1)).toEqual({ type: "waits", for: [holder] });
-  expect(ask(0)).toEqual({ type: "waits", for: [holder], span: onKey("k") });
+  for (const timeoutMs of [0, 1])
+    expect(ask(timeoutMs)).toEqual({ type: "waits", for: [holder], span: onKey("k") });
 });
