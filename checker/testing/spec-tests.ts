@@ -1,7 +1,8 @@
-// Turns the instances and mutants that a module exports into tests, for any test runner.
+// Turns the instances, mutants and scenarios that a module exports into tests, for any test runner.
 
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { isScenarioDefinition, type ScenarioDefinition } from "../async/definition.ts";
 import { check } from "../check/check.ts";
 import { followNamedImports } from "../check/node-features.ts";
 import { FAILING_VERDICTS } from "../check/verdict.ts";
@@ -18,7 +19,7 @@ import { assertKilled, assertRecorded, printCaveats } from "./assertions.ts";
 export interface SpecTestOptions {
   /** One test for each property of an instance (default), or one for each instance. */
   readonly each?: "instance" | "property";
-  /** The time limit of each test (default: 60). The test runner's own limit does not apply. */
+  /** The time limit of each test (default: a scenario's own, or 60). That of the test runner does not apply. */
   readonly seconds?: number;
   /** Also test instances with `default: false`, which take long. */
   readonly all?: boolean;
@@ -46,7 +47,7 @@ type WithTimeLimit = <T>(
   search: (signal: AbortSignal) => Promise<T>,
 ) => Promise<T>;
 
-/** Returns the tests for each instance and mutant, by target. */
+/** Returns the tests for each instance, mutant and scenario, by target. */
 export const buildSpecTests = (
   module: object,
   options: SpecTestOptions = {},
@@ -67,9 +68,10 @@ export const buildSpecTests = (
     (one) => !isMutant(one) && (all || one.options.default !== false),
   );
   const mutants = exported.filter(isMutant);
-  if (instances.length + mutants.length === 0)
+  const scenarios = listScenarios(module);
+  if (instances.length + mutants.length + scenarios.size === 0)
     throw new SpecError(
-      "testSpecs: the module exports no instance to test: export const small = instance(spec, constants)",
+      "testSpecs: the module exports no instance or scenario to test: export const small = instance(spec, constants)",
     );
 
   const withTimeLimit: WithTimeLimit = async ({ target }, search) => {
@@ -108,7 +110,7 @@ export const buildSpecTests = (
   };
 
   const tests = new Map<string, SpecTest[]>();
-  const add = ({ target }: AnyInstance, name: string, run: SpecTest["run"]) =>
+  const add = ({ target }: Pick<AnyInstance, "target">, name: string, run: SpecTest["run"]) =>
     tests.set(target, [...(tests.get(target) ?? []), { name, run }]);
   for (const instance of instances)
     for (const name of [...listProperties(instance), INSTANCE_TEST])
@@ -130,8 +132,23 @@ export const buildSpecTests = (
       await withTimeLimit(mutant, (signal) => assertKilled(mutant, { base: result, signal }));
     });
   }
+  for (const [scenario, target] of scenarios)
+    add({ target }, "is verified", async () => {
+      // The explorer of async code is large, so only a module with a scenario loads it.
+      const { assertVerified } = await import("../async/assert-verified.ts");
+      const limit = options.seconds ?? scenario.options.seconds ?? seconds;
+      await assertVerified(scenario, { name: target, seconds: limit });
+    });
   return tests;
 };
+
+/** Returns the scenarios of `quorate/async` that a module exports, each with its name. */
+const listScenarios = (module: object): Map<ScenarioDefinition, string> =>
+  new Map(
+    Object.entries(module).flatMap(([name, value]) =>
+      isScenarioDefinition(value) ? [[value, value.options.name ?? name] as const] : [],
+    ),
+  );
 
 const checkToCompletion = async (
   instance: AnyInstance,
