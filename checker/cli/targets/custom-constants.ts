@@ -23,16 +23,18 @@ import { matchesName, type ResolvedTarget } from "./resolve-targets.ts";
  * file or a protocol, inherited-bounds.ts chooses the bounds. A log is not held to a search's bounds,
  * so with `isForLog` only a shared `bounds` function applies.
  *
- * The constants replace all of the target's own. `notify` reports those that are dropped.
+ * `notify` reports the constants that some instances have, and the new one lacks.
  */
 export const instantiateWithConstants = (
   resolved: ResolvedTarget,
-  constants: unknown,
+  given: unknown,
   notify?: (message: string) => void,
-  createSpec = findSpecFunction(resolved, constants),
+  specFunction?: SpecFunction,
   { isForLog = false } = {},
 ): AnyInstance => {
   const { exports } = resolved;
+  const constants = isForLog ? given : addKeptConstants(resolved, given);
+  const createSpec = specFunction ?? findSpecFunction(resolved, constants);
   const { template, functionName } = findNamedExport(resolved);
   const spec = createSpec(constants) as AnySpec;
   // A user who names the spec function may pass an optional constant that no instance uses.
@@ -41,14 +43,13 @@ export const instantiateWithConstants = (
   const specInstances = [...exports.instances.values()].filter(
     (instance) => functionName === undefined && instance.spec.name === spec.name,
   );
-  const replaced =
-    template === undefined
-      ? specInstances.filter(({ options }) => resolved.isFile || options.default !== false)
-      : [template];
+  const replaced = specInstances.filter(
+    ({ options }) => template === undefined && (resolved.isFile || options.default !== false),
+  );
   const dropped = describeDroppedConstants(replaced, constants);
   if (dropped.length > 0) {
     notify?.(
-      `note: --constants replaces all constants of ${template?.target ?? resolved.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
+      `note: --constants leaves out ${dropped.join(", ")}, which instances of ${resolved.text} have. Add them, or name an instance to keep its other constants.`,
     );
   }
   for (const note of describeUnexpectedStrings(resolved, spec, constants)) notify?.(note);
@@ -67,6 +68,24 @@ export const instantiateWithConstants = (
     constants as object,
     bounds,
   );
+};
+
+/**
+ * Adds the constants that `--constants` does not mention. Without them, `racy` with one more buyer
+ * would become the correct design, and pass. An instance keeps all of its own, and a file those on
+ * which its instances agree. A spec function and a built-in protocol have none.
+ */
+export const addKeptConstants = (resolved: ResolvedTarget, given: unknown): object => {
+  const { exports, isFile, name } = resolved;
+  const { template } = findNamedExport(resolved);
+  const ofFile = isFile && name === undefined ? [...exports.instances.values()] : [];
+  const [first = {}, ...others] = (template ? [template] : ofFile).map(
+    ({ constants }): Record<string, unknown> => Object(constants),
+  );
+  const kept = Object.entries(first).filter(([key, value]) =>
+    others.every((other) => isDeepStrictEqual(other[key], value)),
+  );
+  return { ...Object.fromEntries(kept), ...Object(given) };
 };
 
 /** If all instances of a spec allow deadlock for one reason, that reason holds at other sizes too. */

@@ -5,7 +5,11 @@ import { instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { allowGrowth } from "../../conform/growth.ts";
 import { instantiate, type NamedInstance } from "../../follow/instantiate.ts";
-import { findSpecFunction, instantiateWithConstants } from "./custom-constants.ts";
+import {
+  addKeptConstants,
+  findSpecFunction,
+  instantiateWithConstants,
+} from "./custom-constants.ts";
 import { findTargets } from "./find-targets.ts";
 import { type ResolvedTarget, resolveTargets } from "./resolve-targets.ts";
 import type { TargetSources } from "./target-sources.ts";
@@ -28,8 +32,10 @@ export const findFollowedTarget = async (
       `${target} has ${found.length} files of specs, but conform needs exactly one. Choose one of: ${found.map(({ text }) => text).join(", ")}`,
     );
   const [resolved] = found;
-  const specOf = await findFollowedFunction(resolved, given, sources);
-  const named = instantiate(specOf as never, given);
+  // The sizes of a file's instances suit a search, so a log gets only those of one that is named.
+  const chosen = resolved.name === undefined ? given : addKeptConstants(resolved, given);
+  const specOf = await findFollowedFunction(resolved, chosen, sources);
+  const named = instantiate(specOf as never, chosen);
   const constants = named.instance.constants as Record<string, unknown>;
   // The constants of a protocol's small instances are of no interest to someone who checks a log.
   const notify = resolved.name === undefined ? undefined : sources.notify;
@@ -37,7 +43,7 @@ export const findFollowedTarget = async (
     isForLog: true,
   });
   // The defaults are left out of the name.
-  const own = Object.fromEntries(Object.keys(given).map((key) => [key, constants[key]]));
+  const own = Object.fromEntries(Object.keys(chosen).map((key) => [key, constants[key]]));
   const { name, target: fullName } = instance(() => bounded.spec, own as never);
   const followed = { ...bounded, name, target: fullName };
   if (named.growth) allowGrowth(followed, named.growth);

@@ -296,8 +296,20 @@ test("an instance that does not record its module gets the file that exports it"
 });
 
 test.each([
-  ["x.ts#bright", { lamps: 3 }, ["of lamp/2-bright. Dropped: bright=true. "]],
-  ["x.ts", { lamps: 3 }, ["of x.ts. Dropped: bright. "]],
+  ["x.ts#bright", { lamps: 3, bright: true }],
+  ["x.ts#lamp", { lamps: 3 }],
+  ["x.ts", { lamps: 3, bright: true }],
+])("--constants lamps=3 on %s gives %j", async (target, constants) => {
+  const [bright, one] = [2, 1].map((lamps) => instance(lamp, { lamps, bright: true }));
+  const load = async () => classifyExports({ lamp, bright, one });
+  const query = { targets: [target], constants: { lamps: 3 } };
+  const [found] = await findTargets(query, { ...sources, load });
+  expect(found.constants).toEqual(constants);
+});
+
+test.each([
+  ["x.ts#bright", { lamps: 3 }, []],
+  ["x.ts", { lamps: 3 }, ["leaves out bright, which instances of x.ts have. "]],
   ["x.ts#bright", { lamps: 3, bright: false }, []],
   ["x.ts#two", { lamps: 3 }, []],
 ])("--constants on %s with %j names what it drops", async (target, constants, expected) => {
