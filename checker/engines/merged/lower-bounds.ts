@@ -10,7 +10,7 @@ import { distinctNames } from "../../search/liveness/cases.ts";
 import type { Finding } from "../../search/search.ts";
 import { CalmGraph, createCalmSteps } from "../real/calm-graph.ts";
 import { RandomCalmRuns } from "../real/random-calm-runs.ts";
-import { sampleRuns, type TermRange } from "../real/rising-batch.ts";
+import { sampleRuns, type TermRange } from "../real/sample-runs.ts";
 import type { MergedLiveness } from "./merged-liveness.ts";
 
 /** Between bounds that are far apart, the step from one to the next grows instead. */
@@ -96,7 +96,7 @@ export class LowerBounds {
   }
 }
 
-function* findTermRanges(model: Model): Generator<void, TermRange[]> {
+function* findTermRanges(model: Model): Generator<void, readonly TermRange[]> {
   const real = createCalmSteps(model);
   yield* real.listInitialStates();
   const graph = new CalmGraph(model, real, 0);

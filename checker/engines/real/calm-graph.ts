@@ -1,5 +1,5 @@
 // Takes real steps under the assumptions of recovery.ts. Each run that it builds is one that the proof must
-// cover, so it serves both to audit a proof, and to show why there is none.
+// cover, so it serves both to audit a proof, and to show why there is none. README.md has an example.
 //
 // A run starts with any steps within `faultsWithin`, and then goes on *calmly*:
 //

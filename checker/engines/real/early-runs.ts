@@ -45,8 +45,12 @@ export class EarlyRuns {
       if (cases.length === 0) return;
       const graph = (this.#graph = new CalmGraph(model, real, cases[batch % cases.length]));
       graph.scope = scope;
-      const depth = DEPTHS[Math.floor(batch / cases.length) % DEPTHS.length];
-      const task = searchBatch(model, graph, { seed: batch + 1, depth, effort: "early" });
+      const maxStepsWithFaults = DEPTHS[Math.floor(batch / cases.length) % DEPTHS.length];
+      const task = searchBatch(model, graph, {
+        seed: batch + 1,
+        maxStepsWithFaults,
+        effort: "early",
+      });
       pauses += PAUSES_PER_BATCH;
       try {
         let step = task.next();

@@ -25,8 +25,10 @@ import { isActionEnabled } from "../../model/semantics/step.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import { describeCondition, listGuardReads } from "../../trace/explain/failed-guard.ts";
 import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
-import { RetryWalks, type WalkAim, type WalkEnd } from "./retry-walks.ts";
-import { isPathTo, type Raiser, RiseLog } from "./terms.ts";
+import { RetryWalks, type WalkAim } from "./retry-walks.ts";
+import type { RiseRecorder } from "./rise-recorder.ts";
+import { isPathTo, type Raiser, type RiseLog } from "./terms.ts";
+import type { WalkEnd } from "./walk-starts.ts";
 
 const MAX_WALKS_WITHOUT_PROGRESS = 200;
 /** These show which steps raise a term, when there is no merged graph to tell. */
@@ -64,6 +66,7 @@ const hasSeveralResults = ({ to }: Raiser): boolean => to.size > 1;
 export class RetryEvidence {
   readonly #graph: CalmGraph;
   readonly #walks: RetryWalks;
+  readonly #recorder: RiseRecorder;
   /** The aims that the walks have given up. */
   readonly #missed = new Set<string>();
   #hasSurveyed = false;
@@ -71,6 +74,7 @@ export class RetryEvidence {
   constructor(graph: CalmGraph, fields: readonly NumberField[]) {
     this.#graph = graph;
     this.#walks = new RetryWalks(graph, fields);
+    this.#recorder = this.#walks.recorder;
   }
 
   /** Returns a limit that the runs of a log may have met. It must be about the same numbers. */
@@ -109,18 +113,17 @@ export class RetryEvidence {
 
   /** Returns a limit that one real run may have met. */
   *findLimitOfRun(last: Position): Generator<void, NumberLimit | undefined> {
-    const { seen } = this.#walks;
+    const { seen } = this.#recorder;
     for (let i = 0; !this.#hasSurveyed && i < SURVEY_WALKS * seen.fields.length; i++)
       yield* this.#walks.walk({ field: seen.fields[i % seen.fields.length] });
     this.#hasSurveyed = true;
-    const log = new RiseLog(seen.fields);
     const steps = listPositions(last)
       .slice(1)
       .map(({ previous, state, step }) => ({
         state: previous!.state,
         step: step ?? this.#graph.findStepTo(previous!, state),
       }));
-    this.#walks.logRun(log, steps);
+    const log = this.#recorder.logRun(steps);
     // Faults may have taken this run to the limit, without any step of the action that it stops.
     for (const raiser of [...seen.raisers.values()].filter(({ isFair }) => isFair)) {
       const own = log.getRaiser(raiser);
@@ -138,11 +141,11 @@ export class RetryEvidence {
     // A limit on the next value may stop a large step at a value from which a small one still goes on.
     const hasUnitSteps = log.select(field).every(({ maxRise }) => maxRise === 1);
     const height = log.getHighest(field) + (hasUnitSteps ? 0 : 1);
-    const listSeen = () => this.#walks.seen.select(field, wanted?.action);
+    const listSeen = () => this.#recorder.seen.select(field, wanted?.action);
     const isSeen = () => Math.max(...unionOf(listSeen(), "from")) >= height;
     const key = `${wanted?.action} ${field.name} from ${height}`;
     if (yield* this.#walkUntil(isSeen, { field, raiser: wanted, height }, key)) return undefined;
-    const reached = unionOf(this.#walks.seen.select(field, raiser.action), "to");
+    const reached = unionOf(this.#recorder.seen.select(field, raiser.action), "to");
     return this.#describeStop(raiser, Math.max(...(reached.size > 0 ? reached : raiser.to)));
   }
 
@@ -152,18 +155,19 @@ export class RetryEvidence {
    */
   *#requireOwnHeight(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
     const { field, action } = raiser;
-    const { seen, replaced } = this.#walks;
+    const { seen, highestOverwritten } = this.#recorder;
     if (this.#graph.model.actions[action!].role === "timeout") return undefined;
     const anyProcess = seen.getRaiser({ field, action, process: undefined });
-    if (!replaced.has(anyProcess)) replaced.set(anyProcess, Number.NEGATIVE_INFINITY);
+    if (!highestOverwritten.has(anyProcess))
+      highestOverwritten.set(anyProcess, Number.NEGATIVE_INFINITY);
     const height = log.getHighest(field);
     const wanted = field.name.includes("[]") ? height - 1 : height;
-    const isSeen = () => replaced.get(anyProcess)! >= wanted;
+    const isSeen = () => highestOverwritten.get(anyProcess)! >= wanted;
     const key = `${action} ${field.name} replaces ${height}`;
     if (yield* this.#walkUntil(isSeen, { field, raiser, height }, key)) return undefined;
     // A step that only ever replaces the initial value is the first attempt of a process that starts late.
     const initial = Math.max(0, Math.min(...unionOf(log.select(field), "from")));
-    const highest = replaced.get(anyProcess)!;
+    const highest = highestOverwritten.get(anyProcess)!;
     return highest > initial ? this.#describeStop(raiser, highest + 1) : undefined;
   }
 
@@ -176,7 +180,7 @@ export class RetryEvidence {
     field: NumberField,
     hasHeight: boolean,
   ): Generator<void, NumberLimit | undefined> {
-    const { seen, cycling } = this.#walks;
+    const { seen, repeatable } = this.#recorder;
     const demands = log
       .listRetries(field)
       .flatMap((retry) =>
@@ -191,7 +195,7 @@ export class RetryEvidence {
       const isCounted = Number.isFinite(raiser.times);
       if (!isCounted && !(hasHeight && raiser === retry)) continue;
       const isSeen = () =>
-        (hasHeight && cycling.has(seen.getRaiser(retry))) ||
+        (hasHeight && repeatable.has(seen.getRaiser(retry))) ||
         seen.getRaiser(raiser).times > raiser.times;
       const key = `${raiser.key} ${raiser.times} times`;
       if (yield* this.#walkUntil(isSeen, { field, raiser }, key)) continue;
@@ -207,7 +211,7 @@ export class RetryEvidence {
     value: number,
     raiser?: Raiser,
   ): Generator<void, NumberLimit | undefined> {
-    const { seen } = this.#walks;
+    const { seen } = this.#recorder;
     const listSeen = () => (raiser ? [seen.getRaiser(raiser)] : seen.select(field));
     const isSeen = () =>
       listSeen().some(
@@ -225,7 +229,7 @@ export class RetryEvidence {
   *#rejectGap(log: RiseLog, raiser: Raiser): Generator<void, NumberLimit | undefined> {
     const { field, action } = raiser;
     const listStarts = () =>
-      unionOf([...log.select(field, action), ...this.#walks.seen.select(field, action)], "from");
+      unionOf([...log.select(field, action), ...this.#recorder.seen.select(field, action)], "from");
     const top = Math.min(log.getHighest(field), field.end - MAX_PERIOD);
     // The first values are often special, so a gap must come after two in a row.
     const known = listStarts();
@@ -265,7 +269,7 @@ export class RetryEvidence {
   /** It examines the guard after the run in which `counted` has risen most often. */
   #describeStop(raiser: Raiser, end: number, counted = raiser): NumberLimit {
     const { model } = this.#graph;
-    const last = this.#walks.lastSteps.get(this.#walks.seen.getRaiser(counted));
+    const last = this.#recorder.longestRuns.get(this.#recorder.seen.getRaiser(counted));
     const action = model.actions[last?.step.action ?? raiser.action!];
     const limit = { field: raiser.field, end, action: action.name };
     if (last === undefined || action.conditions.length === 0) return limit;
@@ -288,11 +292,11 @@ export class RetryEvidence {
       listGuardReads(model, action, last.step.args, condition, state),
     );
     const readsTerm = reads.some(({ path }) =>
-      this.#walks.seen.fields.some((one) => isPathTo(path, one)),
+      this.#recorder.seen.fields.some((one) => isPathTo(path, one)),
     );
     const counter = listNumberFields(model.variables).find(
       (one) =>
-        this.#walks.seen.fields.every(({ schema }) => schema !== one.schema) &&
+        this.#recorder.seen.fields.every(({ schema }) => schema !== one.schema) &&
         reads.some(({ path }) => isPathTo(path, one)),
     );
     return {

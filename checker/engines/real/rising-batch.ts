@@ -1,92 +1,67 @@
-// One batch of the search for a real run that does not recover, without any merged graph. Both a simulation and
-// early-runs.ts repeat it.
+// Makes one short attempt to find a real run that does not recover. It needs no merged graph, so it works on an
+// instance of any size. README.md explains the words.
+//
+// Take an election in which a node that has lost its vote in a crash refuses every candidate. One *batch*
+//
+// 1. takes ten random runs with faults, of which some have such a crash (sample-runs.ts), and
+// 2. searches the calm steps after each of them (rising-runs.ts). After the crash, it finds that the candidates fail
+//    in term 3, in term 4, and so on until the type ends, and it returns that run.
+//
+// A batch that finds nothing proves nothing. Its callers, early-runs.ts and `simulate`, go on with another seed.
+// They give each batch a new graph, so that the memory stays small.
 import type { Model } from "../../model/definition/model.ts";
-import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import type { Finding } from "../../search/search.ts";
-import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
+import type { CalmGraph, Position } from "./calm-graph.ts";
 import { RandomCalmRuns } from "./random-calm-runs.ts";
 import { RisingRuns } from "./rising-runs.ts";
-import { selectBounded } from "./terms.ts";
+import { type RunSample, sampleRuns } from "./sample-runs.ts";
 
-/** Each batch has a graph of its own, which limits the memory. */
-export const STARTS_PER_BATCH = 10;
-/** A search costs far more than one calm run. So an early batch starts where a few of many runs recover worst. */
-const CANDIDATES = 40;
-const CHOSEN_STARTS = 2;
+/** An early batch tries this many runs, and searches from the few that recover worst. */
+const TRIED_RUNS = 40;
+const WORST_RUNS = 2;
+/** A duel may need an order of steps that no tried run takes, so it also searches from some that are just random. */
+const RANDOM_RUNS = 2;
 
 export interface BatchPlan {
   readonly seed: number;
-  /** The most steps with faults. */
-  readonly depth: number;
-  /** An early batch runs beside a proof, so it is short, and reports nothing that the proof may see otherwise. */
+  readonly maxStepsWithFaults: number;
+  /**
+   * - "thorough" makes all passes of rising-runs.ts, and "quick" only the first.
+   * - "early" is for a batch beside a proof. It is quick, and searches from fewer runs. It reports no run that
+   *   a guard seems to stop, because the proof may see that otherwise.
+   */
   readonly effort: "early" | "quick" | "thorough";
 }
 
-/** A number that crosses `faultsWithin`, with the values that it has within that bound. */
-export interface TermRange {
-  readonly field: NumberField;
-  readonly initial: number;
-  readonly highest: number;
-}
-
-/** Searches from the ends of some random runs with faults. Returns a violation, or a finding with `rising`. */
+/** Returns a violation, or a finding with `rising`, or undefined if it has found neither. */
 export function* searchBatch(
   model: Model,
   graph: CalmGraph,
-  { seed, depth, effort }: BatchPlan,
+  { seed, maxStepsWithFaults, effort }: BatchPlan,
 ): Generator<void, Finding | undefined> {
   const random = new RandomCalmRuns(graph, seed);
-  const { initials, starts, terms } = yield* sampleRuns(model, graph, random, depth);
-  if (effort === "early" && initials.length > 0) {
-    const ranked: { start: Position; failedWaits: number }[] = [];
-    for (let i = 0; i < CANDIDATES; i++) {
-      const start = yield* random.takeFaults(initials, depth);
-      ranked.push({ start, failedWaits: yield* random.countFailedWaits(start) });
-    }
-    const worst = ranked.sort((a, b) => b.failedWaits - a.failedWaits).slice(0, CHOSEN_STARTS);
-    // A duel may need an order of steps that no single run takes, so some other starts stay.
-    starts.splice(0, STARTS_PER_BATCH - CHOSEN_STARTS, ...worst.map(({ start }) => start));
-  }
-  const fields = terms.map(({ field }) => field);
-  const rising = new RisingRuns(graph, fields, { reportsGuards: effort !== "early" });
+  const sample = yield* sampleRuns(model, graph, random, maxStepsWithFaults);
+  const starts =
+    effort === "early"
+      ? yield* selectLikelyStarts(sample, random, maxStepsWithFaults)
+      : sample.afterFaults;
+  const terms = sample.terms.map(({ field }) => field);
+  const rising = new RisingRuns(graph, terms, { reportsGuards: effort !== "early" });
   return yield* rising.search(starts, effort === "thorough");
 }
 
-/** Takes some random runs. Returns where their faults have ended, and the terms that they show. */
-export function* sampleRuns(
-  model: Model,
-  graph: CalmGraph,
+/** A search costs far more than a single calm run. So single runs first show where a search is worth it. */
+function* selectLikelyStarts(
+  { initials, afterFaults }: RunSample,
   random: RandomCalmRuns,
-  depth: number,
-): Generator<void, { initials: Int32Array[]; starts: Position[]; terms: TermRange[] }> {
-  const initials = graph.real.initials.filter((initial) => !graph.start([initial]).hasCrossed);
-  const starts: Position[] = [];
-  const positions: Position[] = [];
-  for (let i = 0; i < STARTS_PER_BATCH && initials.length > 0; i++) {
-    starts.push(yield* random.takeFaults(initials, i === 0 ? 0 : depth));
-    positions.push(...listPositions(yield* random.goOnCalmly(starts[i])));
+  maxStepsWithFaults: number,
+): Generator<void, Position[]> {
+  if (initials.length === 0) return [];
+  const tried: { start: Position; failedWaits: number }[] = [];
+  for (let run = 0; run < TRIED_RUNS; run++) {
+    const start = yield* random.takeFaults(initials, maxStepsWithFaults);
+    tried.push({ start, failedWaits: yield* random.countFailedWaits(start) });
   }
-  return { initials, starts, terms: findTerms(model, graph, positions) };
+  const worst = tried.sort((a, b) => b.failedWaits - a.failedWaits).slice(0, WORST_RUNS);
+  return [...worst.map(({ start }) => start), ...afterFaults.slice(-RANDOM_RUNS)];
 }
-
-/** The terms are the numbers that some step across the bound raises above all values within it. */
-const findTerms = (model: Model, graph: CalmGraph, positions: readonly Position[]): TermRange[] => {
-  const within = positions.filter(({ hasCrossed }) => !hasCrossed);
-  const beyond = within.flatMap((at) => graph.listNext(at)).filter((at) => at.hasCrossed);
-  const findHighest = (field: NumberField, some: readonly Position[]) =>
-    some.reduce((max, at) => Math.max(max, field.readHighest(graph.decode(at))), -1);
-  const nodes = graph.model.variables.filter(({ schema }) => schema.kind !== "network");
-  const rising = listNumberFields(nodes).filter(
-    (field) => findHighest(field, beyond) > findHighest(field, within),
-  );
-  const states = beyond
-    .slice(0, 1)
-    .concat(within.slice(0, 1))
-    .map((at) => graph.decode(at));
-  const initials = within.filter(({ previous }) => previous === undefined);
-  return selectBounded(model, rising, states).map((field) => ({
-    field,
-    initial: findHighest(field, initials),
-    highest: findHighest(field, within),
-  }));
-};
