@@ -307,6 +307,7 @@ export class ReferenceSearch implements Search {
       steps.every(({ action }) => action.environment) &&
       model.deadlock &&
       !this.evaluator.isTerminal(state) &&
+      !this.findingsByProperty.has(DEADLOCK) &&
       !isWaitingForClock(model, state)
     ) {
       this.addFinding(

@@ -1,8 +1,16 @@
 // Finds the deadlocked states of a set, by the rules of model/semantics/clocks.ts.
+import { DEADLOCK } from "../../model/definition/properties.ts";
+import { isWaitingForClock } from "../../model/semantics/clocks.ts";
 import { type Diagram, FALSE, NONE } from "./diagrams/node-table.ts";
-import type { Holder, Work } from "./job.ts";
+import { listStates } from "./diagrams/traversal.ts";
+import { type Holder, runTask, type Work } from "./job.ts";
 import { BARRED, ENABLED, FAULTY, INSIDE, OUTSIDE, type Step } from "./learning/symbolic-model.ts";
 import type { StateSpace } from "./state-space.ts";
+
+/** If more states of one set wait for a clock that is cut off, the check for deadlock is given up. */
+const MAX_LISTED_STATES = 100_000;
+/** The cost of deciding one of them, in the units of `NodeTable.work`. */
+const WORK_PER_LISTED_STATE = 500;
 
 export class DeadlockFinder {
   readonly #space: StateSpace;
@@ -31,7 +39,7 @@ export class DeadlockFinder {
     return stuck;
   }
 
-  /** Returns those of the stuck states that are not terminal, and do not wait for a clock. */
+  /** Returns some of the stuck states that are not terminal and do not wait for a clock, if there are any. */
   *findDeadlocked(stuck: Diagram): Work<Diagram> {
     const { diagrams, symbolic } = this.#space;
     const holder = this.#holder;
@@ -51,14 +59,8 @@ export class DeadlockFinder {
       idle = yield* holder.compute(() => diagrams.union(idle, latest));
     }
 
-    // The wait may end where a tick is cut off or fails. Go back from there and from the busy states.
-    let ended = yield* holder.compute(() => {
-      const conditions = this.#listTicks().map((step) =>
-        symbolic.buildCondition(step, OUTSIDE | BARRED | FAULTY),
-      );
-      const cutOff = diagrams.image(idle, diagrams.table.lazyUnion(conditions));
-      return diagrams.union(cutOff, diagrams.difference(seen, idle));
-    });
+    // Go back from the busy states, in which the wait has ended.
+    let ended = yield* holder.compute(() => diagrams.difference(seen, idle));
     while (ended !== NONE) {
       idle = yield* holder.compute(() => diagrams.difference(idle, ended));
       ended = yield* holder.compute(() => {
@@ -66,7 +68,33 @@ export class DeadlockFinder {
         return diagrams.intersection(idle, diagrams.image(ended, back));
       });
     }
-    return yield* holder.compute(() => diagrams.intersection(candidates, idle));
+    const unended = yield* holder.compute(() => diagrams.intersection(candidates, idle));
+    const atBound = yield* holder.compute(() => {
+      const conditions = this.#listTicks().map((step) =>
+        symbolic.buildCondition(step, OUTSIDE | BARRED | FAULTY),
+      );
+      return diagrams.image(idle, diagrams.table.lazyUnion(conditions));
+    });
+    return atBound === NONE ? unended : yield* this.#findFirstDeadlock(unended);
+  }
+
+  /** A state beyond the types has no bits. So if a tick is cut off or fails, the reference engine decides. */
+  *#findFirstDeadlock(states: Diagram): Work<Diagram> {
+    const { diagrams, symbolic, tooWide } = this.#space;
+    const { model, layout } = symbolic;
+    let count = 0;
+    for (const state of listStates(diagrams.table, states)) {
+      if (++count > MAX_LISTED_STATES) {
+        tooWide.add(DEADLOCK);
+        break;
+      }
+      const isWaiting = yield* runTask(() => {
+        diagrams.table.addWork(WORK_PER_LISTED_STATE);
+        return isWaitingForClock(model, layout.decode(state));
+      });
+      if (!isWaiting) return yield* this.#holder.compute(() => diagrams.singleton(state));
+    }
+    return NONE;
   }
 
   /** If the predicate is too wide, the check for deadlock is given up. */

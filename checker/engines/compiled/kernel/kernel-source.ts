@@ -109,7 +109,7 @@ export const kernelSource = (
     ? `if (!isLive) {
         currentAction = -1;
         ${model.terminal ? "if (!TERMINAL(VIEW))" : ""}
-        ${hasClock(model) ? "if (!fallback.isWaitingForClock())" : ""} listener.deadlocked(head);
+        ${hasClock(model) ? "if (listener.wantsDeadlock(head) && !fallback.isWaitingForClock())" : ""} listener.deadlocked(head);
       }`
     : "";
   const checksSuccessors = model.within.length + model.allow.length + model.steps.length > 0;

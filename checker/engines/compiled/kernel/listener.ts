@@ -7,6 +7,8 @@ export interface KernelListener {
   /** An invariant fails in a successor that is outside the bounds, and so is not stored. */
   outsideViolated(invariant: number, parent: number, ordinal: number): void;
   deadlocked(state: number): void;
+  /** Whether a deadlock in this state would be news. With a clock, it is slow to make sure of one. */
+  wantsDeadlock(state: number): boolean;
   witnessed(witness: number, state: number): void;
   /** Called for each step while steps are recorded, with the successor in `CURRENT`. */
   record(action: number, args: object): void;
@@ -20,6 +22,7 @@ export const NO_OP_LISTENER: KernelListener = {
   stepViolated: ignore,
   outsideViolated: ignore,
   deadlocked: ignore,
+  wantsDeadlock: () => false,
   witnessed: ignore,
   record: ignore,
 };

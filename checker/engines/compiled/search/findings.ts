@@ -110,10 +110,15 @@ export class Findings {
     return collected;
   }
 
+  /** Whether `add` would do anything with this violation. */
+  isNews(found: RecordedViolation): boolean {
+    const known = this.#first.get(found.property);
+    return this.#collected !== undefined || !known || precedes(found, known);
+  }
+
   add(found: RecordedViolation): void {
     if (this.#collected !== undefined) return void this.#collected.add(found.property);
-    const known = this.#first.get(found.property);
-    if (!known || precedes(found, known)) this.#first.set(found.property, found);
+    if (this.isNews(found)) this.#first.set(found.property, found);
   }
 
   sorted(): Finding[] {
@@ -161,6 +166,7 @@ export const createListener = (
   stepViolated: (i, parent, ordinal) =>
     found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
   deadlocked: (state) => findings.add(createDeadlock(state, level())),
+  wantsDeadlock: (state) => findings.isNews(createDeadlock(state, level())),
   // After a recovery or a resume, the new kernel reports witnesses that are already known.
   witnessed: (i, state) => {
     if (!witnessed.has(witnesses[i].name)) witnessed.set(witnesses[i].name, state);

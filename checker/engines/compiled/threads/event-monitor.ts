@@ -19,6 +19,7 @@ export class EventMonitor {
     stepViolated: this.#onEvent,
     outsideViolated: this.#onEvent,
     deadlocked: this.#onEvent,
+    wantsDeadlock: () => !this.hasEvent,
     witnessed: this.#onEvent,
     record: () => {},
   };
