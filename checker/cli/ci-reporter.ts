@@ -9,7 +9,7 @@ import { formatJobSummary, type SummaryEntry } from "../report/ci/job-summary.ts
 import { formatJunitReport } from "../report/ci/junit.ts";
 import { formatSarifReport } from "../report/ci/sarif.ts";
 import type { ResultSummary } from "../report/last-line.ts";
-import { parseWarning, readLines } from "../report/source/accepted-warnings.ts";
+import { parseWarning, readLines } from "../source/accepted-warnings.ts";
 import { formatError } from "./errors.ts";
 import { isDocumentReporter, type ReporterName } from "./flags.ts";
 import { toPortablePath } from "./paths.ts";

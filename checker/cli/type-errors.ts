@@ -2,6 +2,7 @@
 // explain most mistakes better than the exception that they cause.
 //
 // This runs the `tsc` command, because TypeScript 5 and 7 have no programming interface in common.
+
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, parse, relative, resolve, sep } from "node:path";
@@ -10,10 +11,10 @@ import { DECLARED } from "../../specs/language/spec.ts";
 import { findNodeModules, PackageReader } from "../loader/project/packages.ts";
 import { type Tsconfig, TsconfigReader } from "../loader/project/tsconfigs.ts";
 import { PACKAGE_ROOT } from "../platform/files.ts";
-import { findInstanceModule } from "../report/context.ts";
-import { readLines } from "../report/source/accepted-warnings.ts";
-import { findCallerFile } from "../report/source/error-location.ts";
 import { escapeControlCharacters } from "../report/text-layout.ts";
+import { readLines } from "../source/accepted-warnings.ts";
+import { findCallerFile } from "../source/error-location.ts";
+import { findInstanceModule } from "../source/spec-location.ts";
 import { createSpecTsconfig } from "./compiler-options.ts";
 import { findLoadError, locateError } from "./targets/load-module.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";

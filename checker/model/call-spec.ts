@@ -1,6 +1,6 @@
 // Calls the functions of a spec, and turns what they throw into errors that help its author.
 //
-// report/source/error-location.ts knows this file by its path: in a stack trace, the spec's own
+// source/error-location.ts knows this file by its path: in a stack trace, the spec's own
 // frames are the ones above `callSpec`.
 
 import { formatNonBooleanError, PredicateError } from "../../specs/language/predicate.ts";

@@ -8,8 +8,11 @@ import type { Coverage } from "../conform/coverage.ts";
 import { listTourGaps, type Refusal, type ToursResult } from "../conform/tours/replay-tours.ts";
 import type { RunReport } from "../conform/watch.ts";
 import { getWorkingDirectory } from "../platform/files.ts";
+import { findThrowLocation } from "../source/error-location.ts";
+import { createOriginalTextFinder } from "../source/original-text.ts";
+import { findInstanceModule } from "../source/spec-location.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
-import { type ConformanceContext, findInstanceModule } from "./context.ts";
+import type { ConformanceContext } from "./context.ts";
 import {
   formatDivergence,
   formatFieldChanges,
@@ -17,8 +20,6 @@ import {
   formatValueAtPath,
 } from "./divergence-text.ts";
 import { buildGapRows } from "./gap-text.ts";
-import { findThrowLocation } from "./source/error-location.ts";
-import { createOriginalTextFinder } from "./source/original-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatAction, formatForeignValue } from "./value-text.ts";
 

@@ -2,7 +2,7 @@
 // files is passed in as a function, so that the formatters stay pure.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { DECLARED } from "../../specs/language/spec.ts";
+import { listSpecWarnings } from "../check/lint/spec-warnings.ts";
 import { buildAssumptions, listOldBuildWarnings } from "../loader/build-assumptions.ts";
 import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { buildModel } from "../model/definition/build-model.ts";
@@ -11,21 +11,16 @@ import { describeScenario } from "../model/definition/scenario.ts";
 import type { PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { Trace } from "../result.ts";
 import { getTrivialGoals } from "../search/liveness/trivial-goals.ts";
+import { removeAcceptedWarnings } from "../source/accepted-warnings.ts";
+import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
+import { createErrorLocator, type ErrorLocator } from "../source/error-location.ts";
+import { createOriginalTextFinder, type OriginalTextFinder } from "../source/original-text.ts";
+import { findInstanceModule, locateSpec } from "../source/spec-location.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { listPileUpRemedies } from "./pile-up-remedies.ts";
-import { removeAcceptedWarnings } from "./source/accepted-warnings.ts";
-import { createDefinitionFinder, type DefinitionFinder } from "./source/definitions.ts";
-import {
-  createErrorLocator,
-  type ErrorLocator,
-  findCallerFile,
-  findThrowLocation,
-} from "./source/error-location.ts";
-import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
 import { formatStuckWarning } from "./stuck-text.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 import { createMessageFormatter, type MessageLines } from "./trace-text.ts";
-import { listSpecWarnings } from "./warnings/spec-warnings.ts";
 
 /** The context for results of `check`, `simulate` and `replay`. */
 export interface ReportContext {
@@ -133,11 +128,6 @@ const listTrivialGoalWarnings = (instance: Instance<AnySpec>, cwd: string): stri
     return `${findProperty(name)?.at ?? locateSpec(instance, cwd)}: ${name} checks nothing, because the goal of eventually is true in every initial state. If a value starts as null, require that it is set. If the goal must become true again later, use leadsTo or eventuallyAlways.`;
   });
 
-const locateSpec = ({ spec, target }: Instance<AnySpec>, cwd: string): string => {
-  const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
-  return findThrowLocation(declared?.stack, cwd) ?? target;
-};
-
 const adoptedWarnings = new WeakMap<Instance<AnySpec>, readonly string[]>();
 
 /** Takes the warnings from the thread that checked an instance, since only it has the audit's. */
@@ -152,11 +142,4 @@ const locateStuckWarning = (run: Trace, instance: Instance<AnySpec>, cwd: string
   const action = run.why?.waiting?.at(0)?.actions.at(-1);
   const at = (action && findAction(action)?.at) || locateSpec(instance, cwd);
   return `${at}: ${formatStuckWarning(run)}`;
-};
-
-/** Returns the instance's module if it has one, and otherwise the file that declares its spec. */
-export const findInstanceModule = ({ address, spec }: Instance<AnySpec>): string | undefined => {
-  if (address !== undefined) return address.module;
-  const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
-  return findCallerFile(declared?.stack);
 };

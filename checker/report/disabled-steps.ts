@@ -2,10 +2,10 @@
 import { AT, getProcessAction, INTERNAL, SELF } from "../../specs/language/process-metadata.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import type { DisabledStep } from "../search/enabled-steps.ts";
+import { decodeEscapes, type OriginalTextFinder } from "../source/original-text.ts";
 import { explainCondition } from "../trace/explain/failed-guard.ts";
 import type { Walker } from "../trace/walker.ts";
 import { formatReads } from "./read-text.ts";
-import { decodeEscapes, type OriginalTextFinder } from "./source/original-text.ts";
 import { formatAction } from "./value-text.ts";
 
 export interface DisabledStepText {

@@ -2,8 +2,8 @@
 
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Trace, Wait } from "../result.ts";
+import { decodeEscapes, type OriginalTextFinder } from "../source/original-text.ts";
 import { describeRead } from "./read-text.ts";
-import { decodeEscapes, type OriginalTextFinder } from "./source/original-text.ts";
 import { formatCount, formatList, indent } from "./text-layout.ts";
 import { formatValue } from "./value-text.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { walk } from "../../checker/check/walk.ts";
-import { findInstanceModule } from "../../checker/report/context.ts";
-import { createDefinitionFinder } from "../../checker/report/source/definitions.ts";
+import { createDefinitionFinder } from "../../checker/source/definitions.ts";
+import { findInstanceModule } from "../../checker/source/spec-location.ts";
 import {
   boolean,
   database,

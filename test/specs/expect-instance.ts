@@ -1,8 +1,8 @@
 // The expected result of checking an instance of the catalogue.
 import { expect } from "vitest";
+import { listOrderWarnings } from "../../checker/check/lint/iteration-order.ts";
 import { getConfusedRows } from "../../checker/model/audit/row-audit.ts";
 import { isScenario } from "../../checker/model/definition/scenario.ts";
-import { listOrderWarnings } from "../../checker/report/warnings/iteration-order.ts";
 import type { Result } from "../../checker/result.ts";
 import { type AnyInstance, isMerged } from "./protocol-of.ts";
 

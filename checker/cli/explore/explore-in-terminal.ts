@@ -1,16 +1,17 @@
 // `quorate explore --text`: prints the enabled steps as a numbered list, and reads the user's
 // choice.
+
 import { createInterface } from "node:readline";
 import { buildModel } from "../../model/definition/build-model.ts";
-import { findInstanceModule } from "../../report/context.ts";
 import { describeDisabledSteps } from "../../report/disabled-steps.ts";
 import { evaluateExpression } from "../../report/page/evaluate.ts";
 import { buildExpressionScope } from "../../report/page/explore-page.ts";
 import { formatShownState, getShownState, omitHiddenBySpec } from "../../report/shown-state.ts";
-import { createOriginalTextFinder } from "../../report/source/original-text.ts";
 import { escapeControlCharacters, indent } from "../../report/text-layout.ts";
 import { formatStepLines } from "../../report/trace-text.ts";
 import { formatAction } from "../../report/value-text.ts";
+import { createOriginalTextFinder } from "../../source/original-text.ts";
+import { findInstanceModule } from "../../source/spec-location.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { followRoute, type Route } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";

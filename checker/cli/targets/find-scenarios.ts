@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../../async/definition.ts";
-import { readLines } from "../../report/source/accepted-warnings.ts";
+import { readLines } from "../../source/accepted-warnings.ts";
 import { toPortablePath } from "../paths.ts";
 import { SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
 import { loadModule } from "./load-module.ts";

@@ -28,7 +28,7 @@ export const loadModule = async (path: string, cwd: string): Promise<Module> => 
       (await import("../../loader/old-builds.ts")).recordOldBuilds(path, module, cwd);
     return module;
   } catch (cause) {
-    const { explainLoadError } = await import("../../report/source/load-errors.ts");
+    const { explainLoadError } = await import("../../source/load-errors.ts");
     const { explainEditedPackages } = await import("../../loader/old-builds.ts");
     const lines = [explainLoadError(cause, cwd), ...explainEditedPackages(path, cwd)];
     throw new LoadError(path, `cannot load ${displayPath}: ${lines.join("\n")}`, cause);

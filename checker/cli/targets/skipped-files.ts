@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
 import { isPathSpecifier } from "../../loader/project/module-resolver.ts";
-import { readLines, removeAcceptedWarnings } from "../../report/source/accepted-warnings.ts";
 import { escapeControlCharacters } from "../../report/text-layout.ts";
+import { readLines, removeAcceptedWarnings } from "../../source/accepted-warnings.ts";
 import {
   type FileDescription,
   type MissingImport,

@@ -7,7 +7,7 @@ import { readFunctionSource } from "../../loader/captures/function-source.ts";
 import { listScripts, locateFunction, type Script } from "../../loader/captures/inspector.ts";
 import { type Captures, readCaptured } from "../../loader/captures/read-captured.ts";
 import { parseFunction } from "../../loader/syntax/parse.ts";
-import { shortenPath } from "../../report/source/error-location.ts";
+import { shortenPath } from "../../source/error-location.ts";
 import { refuse } from "../values/context.ts";
 
 export interface Closure {

@@ -4,11 +4,11 @@ import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Result } from "../../result.ts";
+import { createDefinitionFinder } from "../../source/definitions.ts";
 import { buildAssumptionRows, buildSkippedRows, hasSiblingIn } from "../caveat-text.ts";
 import { buildStrengthRows } from "../result-text.ts";
 import { buildRecoveryRow } from "../rising-text.ts";
 import { getShownShapes } from "../shown-state.ts";
-import { createDefinitionFinder } from "../source/definitions.ts";
 import { renderDocument } from "./document.ts";
 import { buildStateGraph, layOutGraph, type StateGraph } from "./state-graph.ts";
 

@@ -24,7 +24,7 @@ import {
 import { formatConformResult, formatRunReport } from "../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
-import { createOriginalTextFinder } from "../../../checker/report/source/original-text.ts";
+import { createOriginalTextFinder } from "../../../checker/source/original-text.ts";
 import {
   commitsUnasked,
   two,

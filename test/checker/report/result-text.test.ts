@@ -9,7 +9,7 @@ import { EMPTY_CONTEXT, type ReportContext } from "../../../checker/report/conte
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import { formatLastLine } from "../../../checker/report/last-line.ts";
 import { formatBriefResult, formatResult } from "../../../checker/report/result-text.ts";
-import { createDefinitionFinder } from "../../../checker/report/source/definitions.ts";
+import { createDefinitionFinder } from "../../../checker/source/definitions.ts";
 import { expectGolden } from "../../golden.ts";
 import { two } from "./relay.ts";
 import * as results from "./sample-results.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { conforms, instancesOf } from "../../../../checker/index.ts";
 import { formatConformResult } from "../../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../../checker/report/context.ts";
-import { createOriginalTextFinder } from "../../../../checker/report/source/original-text.ts";
+import { createOriginalTextFinder } from "../../../../checker/source/original-text.ts";
 import { expectGolden } from "../../../golden.ts";
 import { lock, mapping, server } from "./lock.ts";
 

@@ -8,7 +8,7 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import { listNetworks } from "../../../../checker/model/definition/networks.ts";
 import { blocks, TOP, textOf } from "../../../docs/pages.ts";
 import { isInstance } from "../../../support/is-instance.ts";
-import { examineExample } from "../../report/warnings/list-warnings.ts";
+import { examineExample } from "../../check/lint/list-warnings.ts";
 
 /** What the merged engine refuses or leaves open, with its reason. */
 const UNDECIDED: Record<string, string> = {

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { check, replay, simulate } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { cloneState } from "../../../../checker/model/structured-clone.ts";
-import { findUserFrame } from "../../../../checker/report/source/error-location.ts";
+import { findUserFrame } from "../../../../checker/source/error-location.ts";
 import {
   boolean,
   eventually,

@@ -1,0 +1,26 @@
+// Words what the audit has found about equal rows (model/audit/row-audit.ts).
+import type { AnySpec } from "../../../specs/language/index.ts";
+import { DECLARED } from "../../../specs/language/spec.ts";
+import { getConfusedRows } from "../../model/audit/row-audit.ts";
+import { createDefinitionFinder } from "../../source/definitions.ts";
+import { findThrowLocation } from "../../source/error-location.ts";
+import type { Warning } from "./observations.ts";
+
+/** Leaves out an action for which `known` already points to the comparison itself. */
+export const listConfusedRowWarnings = (
+  module: string | undefined,
+  spec: AnySpec,
+  known: readonly Warning[],
+  cwd: string,
+): string[] => {
+  const findAction = createDefinitionFinder(module, spec, cwd, ["actions"]);
+  const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
+  const isKnown = (action: string) =>
+    known.some(({ comparesRowsIn }) => comparesRowsIn === action || comparesRowsIn === "");
+  return [...getConfusedRows(spec)]
+    .filter(([action]) => !isKnown(action))
+    .map(
+      ([action, list]) =>
+        `${findAction(action)?.at ?? findThrowLocation(declared?.stack, cwd) ?? spec.name}: ${action} takes two equal rows of ${list} for one, because they are one object. With separate rows, as in JavaScript, it has another result. Select rows by their index or by a field that is unique. To compare their content, write equal(a, b).`,
+    );
+};

@@ -1,0 +1,77 @@
+// Finds the writes of steps that do not reach the state, and jumps that do not end their step.
+import type { Node } from "@babel/types";
+import {
+  getText,
+  isMember,
+  listDescendants,
+  quote,
+  stripTypes,
+} from "../../loader/syntax/nodes.ts";
+import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
+import type { Observations, Warning, Write } from "./observations.ts";
+import { getOrigin, type Value } from "./values.ts";
+
+export const findLostWrites = ({ writes }: Observations): Warning[] =>
+  writes.flatMap((write) => {
+    const problem = describeOutsideWrite(write) ?? describeParameterWrite(write);
+    return problem === undefined ? [] : { node: write.node, text: problem };
+  });
+
+/** Finds `sent.push(email)` for an array that all orders of the steps share. */
+const describeOutsideWrite = (write: Write): string | undefined => {
+  const { scope, target, isVariable } = write;
+  const root = getRoot(target.node);
+  const name = quote(root);
+  const binding = scope.find(name);
+  const isOutside = (value: Value) => getOrigin(value)?.isInStep === false;
+  const isOutsideVariable = binding === undefined ? name === "globalThis" : !binding.scope.isInStep;
+  const isOutsideObject =
+    !isVariable && (isOutside(target.value) || (binding && isOutside(binding.getValue())));
+  if (!(isOutsideVariable || isOutsideObject) || fillsCache(write)) return undefined;
+  return `${quote(target.node)} is outside the state, so the checker does not keep a value of it for each order of the steps. Move it into state, or the locals of a process.`;
+};
+
+const getRoot = (node: Node): Node => (isMember(node) ? getRoot(stripTypes(node.object)) : node);
+
+/** A helper may remember its results, and is still a function of its arguments. */
+const fillsCache = ({ scope: { call }, target, operation }: Write): boolean => {
+  if (call?.role !== "helper") return false;
+  const [helper, cache] = [getText(call.node), quote(target.node)];
+  if (operation === "??=" || operation === "||=")
+    return call.node.body.type !== "BlockStatement" || helper.includes("return ");
+  if (operation === "=") return helper.includes(`return ${cache}`);
+  return operation === "set" && helper.includes(`${cache}.get(`) && helper.includes("return ");
+};
+
+/** Finds `({ sold }) => { sold++; }` and `(s) => { s = { ... }; }`. */
+const describeParameterWrite = ({ scope, target, isVariable }: Write): string | undefined => {
+  if (!isVariable || target.node.type !== "Identifier") return undefined;
+  const { name } = target.node;
+  const { call, node } = scope.find(name)?.scope ?? {};
+  if (call?.role !== "effect" || call.node !== node) return undefined;
+  const [state] = call.node.params;
+  if (state.type === "Identifier" && state.name === name)
+    return `assigning ${name} does not change the state. Assign its fields: ${name}.count = ...`;
+  if (state.type === "ObjectPattern" && state.properties.map(getDeclaredName).includes(name))
+    return `${name} is a copy, so assigning it does not change the state. Take the whole state: (s) => { s.${name} = ...; }`;
+  return undefined;
+};
+
+/** Finds `if (...) me.goto("done");` with more statements after it. */
+export const findJumpsWithoutReturn = ({ functions }: Observations): Warning[] =>
+  [...functions]
+    .filter((node) => getText(node).includes(".goto("))
+    .flatMap(listDescendants)
+    .flatMap((node) => (node.type === "BlockStatement" ? node.body.slice(0, -1) : []))
+    .flatMap((statement) => {
+      if (statement.type !== "IfStatement" || statement.alternate) return [];
+      const { consequent } = statement;
+      const last = consequent.type === "BlockStatement" ? consequent.body.at(-1) : consequent;
+      const call = last?.type === "ExpressionStatement" ? last.expression : undefined;
+      if (call?.type !== "CallExpression" || !isMember(call.callee)) return [];
+      if (getCalleeName(call) !== "goto") return [];
+      return {
+        node: call,
+        text: "the rest of the step still runs after goto. Write return me.goto(...) to skip it, or move the goto to the end of the step.",
+      };
+    });

@@ -1,0 +1,47 @@
+// The specs of the catalogue and the manual are correct, so none may get a warning.
+// test/specs/expect-instance.ts covers those of the catalogue that only a search can find.
+
+import { expect, test } from "vitest";
+import { listOrderWarnings } from "../../../../checker/check/lint/iteration-order.ts";
+import { listSpecWarnings } from "../../../../checker/check/lint/spec-warnings.ts";
+import { check, instance } from "../../../../checker/index.ts";
+import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
+import { findInstanceModule } from "../../../../checker/source/spec-location.ts";
+import { catalogue } from "../../../../specs/index.ts";
+import { blocks } from "../../../docs/pages.ts";
+import { isInstance } from "../../../support/is-instance.ts";
+import { examineExample } from "./list-warnings.ts";
+
+test("no instance of the catalogue gets a warning", async () => {
+  const warnings = new Set<string>();
+  const modules = await Promise.all(catalogue.map(({ load }) => load()));
+  const instances = modules
+    .flatMap((exported) => Object.values(exported).filter(isInstance))
+    .filter(({ mutant }) => mutant === undefined);
+  // As in the command, the search for equal rows uses the engine that a check has loaded.
+  await check(instances[0], { states: 1 });
+  for (const one of instances)
+    for (const line of listSpecWarnings(findInstanceModule(one), one.spec, ".", one))
+      warnings.add(line);
+  expect([...warnings]).toEqual([]);
+});
+
+const examples = blocks.filter(
+  ({ kind, text }) => (kind === "file" || kind === "draft") && /\b(spec|program)\(\{/.test(text),
+);
+
+test("no spec of the manual gets a warning", async () => {
+  expect(examples.length).toBeGreaterThan(10);
+  for (const { page, name, text } of examples) {
+    const { specs, warnings } = examineExample(text);
+    expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
+    expect(warnings, `${page}: ${name}`).toEqual([]);
+    if (!/listOf|setOf|partialMapOf|parts:|messages:|sentMessages/.test(text)) continue;
+    await check(
+      instance(() => specs[0], {}),
+      { states: 300, secondOpinion: false },
+    );
+    expect(listOrderWarnings(specs[0], "."), `${page}: ${name}`).toEqual([]);
+    expect([...getConfusedRows(specs[0])], `${page}: ${name}`).toEqual([]);
+  }
+});
