@@ -1,14 +1,12 @@
 // The `assumes` lines that follow from the spec alone.
 import { getProgramChecks } from "../../specs/language/process-metadata.ts";
 import { ASSUMES_RESEND } from "../../specs/language/processes/fault.ts";
-import { buildAssumptions, OLD_BUILD_TEXT } from "../loader/build-assumptions.ts";
 import type { Model } from "../model/definition/model.ts";
 
 const COPY_AT_END = "puts its copy at the end of the queue";
 
 /** Whether the assumption may be the cause of a counterexample. Most can only hide one. */
-export const mayCauseViolation = (assumption: string): boolean =>
-  assumption.includes(COPY_AT_END) || assumption.endsWith(OLD_BUILD_TEXT);
+export const mayCauseViolation = (assumption: string): boolean => assumption.includes(COPY_AT_END);
 
 /** The place of a copy can cause a violation as well as hide one, so every verdict names it. */
 const describeDuplicates = ({ actions, spec }: Model): string[] =>
@@ -20,10 +18,7 @@ const describeDuplicates = ({ actions, spec }: Model): string[] =>
     );
 
 /** These can cause a violation as well as hide one, so they stand beside every verdict. */
-export const listStandingAssumptions = (model: Model): string[] => [
-  ...(buildAssumptions.get(model.instance.address?.module) ?? []),
-  ...describeDuplicates(model),
-];
+export const listStandingAssumptions = (model: Model): string[] => describeDuplicates(model);
 
 /** Lists what a finished search assumes about the parts of a program. */
 export const listProgramAssumptions = (model: Model, hasCheckedDeadlines: boolean): string[] => {

@@ -23,4 +23,4 @@ export const importTranslator: typeof node.importTranslator = async () => undefi
 export const importSymbolicEngine: typeof node.importSymbolicEngine = () =>
   rejectOption('engine: "symbolic"');
 
-export const followNamedImports: typeof node.followNamedImports = async () => {};
+export const inspectImports: typeof node.inspectImports = async () => [];

@@ -1,10 +1,13 @@
 // The features of `check` that need Node: worker threads, checkpoints, clusters, the symbolic engine,
 // the translation of guards and reading closures. Each is imported on first use, to keep startup fast. Browsers get
 // node-features.browser.ts instead.
+
 import type { ClusterOutcome } from "../engines/cluster/coordinator.ts";
 import type { TranslationOptions } from "../engines/compiled/memo/translation.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
+import { buildAssumptions } from "../loader/build-assumptions.ts";
 import type { Model } from "../model/definition/model.ts";
+import { fileUrlToPath } from "../platform/files.ts";
 import type { CheckOptions, ClusterOptions, SingleThreadReason } from "../result.ts";
 import type { Checkpointer } from "../search/checkpoint/checkpointer.ts";
 import type { CapturedConstants } from "./captured-constants.ts";
@@ -70,6 +73,15 @@ export const importSymbolicEngine = (): Promise<
   typeof import("../engines/symbolic/symbolic-search.ts")
 > => import("../engines/symbolic/symbolic-search.ts");
 
-/** For a test runner, which loads the spec itself. The command does this along with its loader. */
-export const followNamedImports = async (): Promise<void> =>
+/**
+ * Lets the lint follow the module's imports by name, and returns an assumption for each old build
+ * among them. A spec of one file is checked faster without the resolver.
+ */
+export const inspectImports = async (module: string, cwd: string): Promise<readonly string[]> => {
+  const path = module.startsWith("file:") ? fileUrlToPath(module) : module;
+  const { listSpecifiers } = await import("../loader/project/imports.ts");
+  const recorded = buildAssumptions.get(module);
+  if (listSpecifiers(path).length === 0) return recorded ?? [];
   (await import("../loader/named-imports.ts")).followNamedImports();
+  return recorded ?? (await import("../loader/old-builds.ts")).listOldBuilds(path, cwd);
+};

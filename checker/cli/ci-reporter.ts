@@ -47,8 +47,6 @@ export class CiReporter {
   /** The file that GitHub shows as the job's summary. */
   readonly #summaryFile: string | undefined;
   readonly #reported: SummaryEntry[] = [];
-  /** Warnings about files that were not checked, and so have no result. */
-  readonly #fileWarnings: CiFinding[] = [];
   /** The instances of a spec share its warnings, which are reported once. */
   readonly #warnings = new Set<string>();
   /** The warnings that the user has already seen in full. */
@@ -98,9 +96,15 @@ export class CiReporter {
     });
   }
 
-  addFileWarnings(warnings: readonly string[]): void {
-    for (const warning of warnings) this.printedWarnings.add(warning);
-    this.#fileWarnings.push(...this.#addWarnings(warnings));
+  /** Adds a file that was not checked, as the result of that file. `line` is `file:line: text`. */
+  addUncheckedFile(line: string): void {
+    const parsed = parseWarning(line)!;
+    const path = resolve(this.#cwd, parsed.file);
+    const target = toPortablePath(this.#root, path);
+    this.#reported.push({
+      result: { ...ERROR_RESULT, target },
+      findings: [createFinding(target, "error", parsed.text, this.#locate(path, parsed.line))],
+    });
   }
 
   /** Adds an error that prevented a check, as the result of the file or of the whole command. */
@@ -120,14 +124,13 @@ export class CiReporter {
     });
   }
 
-  #addWarnings(warnings: readonly string[], target?: string): CiFinding[] {
+  #addWarnings(warnings: readonly string[], target: string): CiFinding[] {
     return warnings.flatMap((warning) => {
       if (this.#warnings.has(warning)) return [];
       this.#warnings.add(warning);
       const parsed = parseWarning(warning);
       const at = parsed && this.#locate(resolve(this.#cwd, parsed.file), parsed.line);
-      const name = target ?? at?.file ?? parsed?.file ?? "check";
-      const finding = createFinding(name, "warning", parsed?.text ?? warning, at);
+      const finding = createFinding(target, "warning", parsed?.text ?? warning, at);
       return [{ ...finding, isFatal: this.#flags.failOnWarnings === true }];
     });
   }
@@ -140,14 +143,13 @@ export class CiReporter {
 
   end(): void {
     const { reporter, json } = this.#flags;
-    const findings = [...this.#reported.flatMap((entry) => entry.findings), ...this.#fileWarnings];
+    const findings = this.#reported.flatMap((entry) => entry.findings);
     if (this.#annotates) {
       const stream = json || isDocumentReporter(reporter) ? process.stderr : process.stdout;
       for (const line of formatGithubAnnotations(findings)) stream.write(`${line}\n`);
     }
     if (this.#summaryFile !== undefined) this.#writeSummary(this.#summaryFile, findings);
-    if (reporter === "junit")
-      process.stdout.write(formatJunitReport(this.#reported, this.#fileWarnings));
+    if (reporter === "junit") process.stdout.write(formatJunitReport(this.#reported));
     if (reporter === "sarif")
       process.stdout.write(
         formatSarifReport(findings, readVersion(), createLineMeasurer(this.#root)),

@@ -3,9 +3,9 @@
 // If there are more cores than targets left, their searches share the rest (default-workers.ts).
 
 import type { Worker } from "node:worker_threads";
+import { buildAssumptions } from "../loader/build-assumptions.ts";
 import { createLocator, type InstanceLocator, isCloneable } from "../loader/instance-locator.ts";
 import { startWorker } from "../loader/start-worker.ts";
-import { adoptWarnings } from "../report/context.ts";
 import type { Progress, Result } from "../result.ts";
 import type { TargetOptions } from "./check-target.ts";
 import { handlePendingSignals } from "./interrupt.ts";
@@ -20,6 +20,8 @@ export type ToTargetWorker =
       readonly kind: "check";
       readonly where: InstanceLocator;
       readonly options: CloneableOptions;
+      /** What the main thread has recorded when it loaded the instance. */
+      readonly oldBuilds: readonly string[] | undefined;
       /** Shared memory that holds the number of searches that the command is running. */
       readonly searches: Int32Array;
     }
@@ -34,7 +36,6 @@ export type FromTargetWorker =
       readonly kind: "checked";
       readonly result: Result;
       readonly stack: string | undefined;
-      readonly warnings: readonly string[];
       readonly printed: CapturedOutput;
     }
   // The thread could not load the instance.
@@ -162,8 +163,7 @@ class TargetThread {
   #receive(message: FromTargetWorker): void {
     if (message.kind === "progress") return this.#job.onProgress(this.#index, message.progress);
     if (message.kind === "unfound") return this.#resolve(undefined);
-    const { result, stack, warnings, printed } = message;
-    adoptWarnings(this.#job.instances[this.#index], warnings);
+    const { result, stack, printed } = message;
     // Structured cloning drops the non-enumerable `stack` that `check` puts on an error result.
     if (stack !== undefined) Object.defineProperty(result, "stack", { value: stack });
     this.#resolve({ result, printed });
@@ -174,9 +174,11 @@ class TargetThread {
     this.#index = index;
     return new Promise((resolve) => {
       this.#resolve = resolve;
+      const where = createLocator(this.#job.instances[index])!;
       this.#send({
         kind: "check",
-        where: createLocator(this.#job.instances[index])!,
+        where,
+        oldBuilds: buildAssumptions.get(where.module),
         options: this.#job.options,
         searches: this.#searches,
       });

@@ -15,7 +15,12 @@ import {
   type ResultSummary,
 } from "../report/last-line.ts";
 import { QuickOverview } from "../report/quick-overview.ts";
-import { formatBriefResult, formatExplainedTrace, formatResult } from "../report/result-text.ts";
+import {
+  formatBriefResult,
+  formatExplainedTrace,
+  formatResult,
+  listWarnings,
+} from "../report/result-text.ts";
 import { isStuckWarning } from "../report/stuck-text.ts";
 import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { Result, Trace } from "../result.ts";
@@ -145,9 +150,11 @@ export class ResultPrinter {
     const { result, instance, text } = printed;
     const { reporter, typeErrors } = this.#run;
     const { json, hide = [] } = this.#flags;
+    // A mistake already has its line and its edit, and the compiler would only add unrelated errors.
+    const mayBeTypeError = result.verdict === "error" && result.mistakes === undefined;
     reporter.add(result, (root) => collectFindings(result, instance, root, hide), {
       instance,
-      details: result.verdict === "error" ? typeErrors.printForInstance(instance) : [],
+      details: mayBeTypeError ? typeErrors.printForInstance(instance) : [],
       listWarnings: () => this.#listWarnings(printed),
       printedText: json ? "" : text,
       getWarningTrace: (warning, root) =>
@@ -189,8 +196,7 @@ export class ResultPrinter {
   }
 
   #listWarnings(checked: SavedResult): readonly string[] {
-    const { verdict, stuckRun } = checked.result;
-    return verdict === "error" ? [] : (this.#createContext(checked).listWarnings?.(stuckRun) ?? []);
+    return listWarnings(checked.result, this.#createContext(checked));
   }
 
   #createContext({ instance, saved }: SavedResult) {

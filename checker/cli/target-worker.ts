@@ -1,8 +1,8 @@
 // The entry point of a worker thread of parallel-targets.ts. It checks one whole target at a time.
 
 import { parentPort } from "node:worker_threads";
+import { buildAssumptions } from "../loader/build-assumptions.ts";
 import { type InstanceLocator, loadInstance } from "../loader/instance-locator.ts";
-import { listSourceWarnings } from "../report/context.ts";
 import type { Progress } from "../result.ts";
 import { checkTarget } from "./check-target.ts";
 import type {
@@ -43,8 +43,7 @@ const loadAndCheck = async (
     () => Atomics.load(searches, 0),
   );
   const { stack } = result as { readonly stack?: string };
-  const warnings = result.verdict === "error" ? [] : listSourceWarnings(instance, process.cwd());
-  return { kind: "checked", result, stack, warnings, printed: captured satisfies CapturedOutput };
+  return { kind: "checked", result, stack, printed: captured satisfies CapturedOutput };
 };
 
 parentPort!.on("message", async (message: ToTargetWorker) => {
@@ -53,5 +52,7 @@ parentPort!.on("message", async (message: ToTargetWorker) => {
     return;
   }
   controller = controller.signal.aborted ? controller : new AbortController();
+  if (message.oldBuilds !== undefined)
+    buildAssumptions.set(message.where.module, message.oldBuilds);
   send(await loadAndCheck(message.where, message.options, message.searches));
 });

@@ -8,7 +8,7 @@ export const buildAssumptions: Map<string | undefined, readonly string[]> = new 
 export const OLD_BUILD_TEXT =
   "is up to date, although it has newer sources; to check those, build it again";
 
-/** Returns a warning for each old build among the assumptions, because a pass says nothing new. */
+/** Returns a message for each old build among the assumptions. A pass would say nothing new. */
 export const listOldBuildWarnings = (assumptions: Iterable<string> = []): string[] =>
   [...assumptions]
     .filter((text) => text.endsWith(OLD_BUILD_TEXT))

@@ -4,10 +4,12 @@ import { realpathSync } from "node:fs";
 import { relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildAssumptions, OLD_BUILD_TEXT } from "./build-assumptions.ts";
+import { listScripts } from "./captures/inspector.ts";
 import { listInstances } from "./exported-instances.ts";
 import { listImportedModules } from "./project/imports.ts";
 import { attempt } from "./project/lookups.ts";
-import { ModuleResolver } from "./project/module-resolver.ts";
+import { isPathSpecifier, isTypeScript, ModuleResolver } from "./project/module-resolver.ts";
+import { isOwnModule } from "./project/packages.ts";
 
 const formatPath = (path: string, cwd: string): string => relative(cwd, path).replaceAll(sep, "/");
 
@@ -26,20 +28,37 @@ const findQuietly = (find: () => string | undefined): string | undefined => {
   return file;
 };
 
+const isLoaded = (file: string): boolean =>
+  [...listScripts().values()].some(({ url }) =>
+    [file, file.replaceAll(sep, "/"), pathToFileURL(file).href].includes(url),
+  );
+
 const inspectImports = (entry: string) => {
   const resolver = new ModuleResolver();
   const oldBuilds = new Set<string>();
   listImportedModules(realpathSync(entry), (specifier, from) => {
     const file = findQuietly(() => resolver.find(specifier, from));
-    if (file !== undefined && resolver.isOldBuild(specifier, from, file)) oldBuilds.add(file);
+    if (file === undefined || isPathSpecifier(specifier) || !isOwnModule(file)) return file;
+    // Quorate's loader takes the source in place of an old build, but a test runner may not have.
+    const build = isTypeScript(file)
+      ? findQuietly(() => resolver.findPackageEntry(specifier, from))
+      : file;
+    const isOld = build !== undefined && resolver.isOldBuild(specifier, from, build);
+    if (isOld && (build === file || isLoaded(build))) oldBuilds.add(build);
     return file;
   });
   return { oldBuilds: [...oldBuilds], editedPackages: [...resolver.editedPackages] };
 };
 
-/** Records the old builds that a loaded module ran, because their source was not found. */
+/** Returns an assumption for each old build that a loaded module ran. */
+export const listOldBuilds = (path: string, cwd: string): string[] =>
+  isOwnModule(path)
+    ? inspectImports(path).oldBuilds.map((file) => describeOldBuild(file, cwd))
+    : [];
+
+/** The module may export instances that are declared in an old build, which does not import itself. */
 export const recordOldBuilds = (path: string, module: object, cwd: string): void => {
-  const assumptions = inspectImports(path).oldBuilds.map((file) => describeOldBuild(file, cwd));
+  const assumptions = listOldBuilds(path, cwd);
   buildAssumptions.set(pathToFileURL(path).href, assumptions);
   if (assumptions.length === 0) return;
   for (const { address } of listInstances(module))

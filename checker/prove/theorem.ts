@@ -16,7 +16,6 @@
 // end a run, and `listProvedRefinements` looks for the abstract actions that real steps take.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { buildAssumptions } from "../loader/build-assumptions.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import * as T from "./logic/terms.ts";
 import type { ProvedRefinement, Theorem } from "./proof-result.ts";
@@ -207,7 +206,6 @@ export const stateTheorem = async (
       ...listAssumptions(instance, system, settings),
       ...provedRefinements.map(({ name }) => describeAbstractAssumptions(instance, name)),
       ...(await describeCuts(task, facts)),
-      ...(buildAssumptions.get(instance.address?.module) ?? []),
     ],
     ...(caveats.length > 0 && { caveats }),
     omitted,

@@ -2,15 +2,11 @@
 // files is passed in as a function, so that the formatters stay pure.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { listSpecWarnings } from "../check/lint/spec-warnings.ts";
-import { buildAssumptions, listOldBuildWarnings } from "../loader/build-assumptions.ts";
-import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { describeScenario } from "../model/definition/scenario.ts";
 import type { PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { Trace } from "../result.ts";
-import { getTrivialGoals } from "../search/liveness/trivial-goals.ts";
 import { removeAcceptedWarnings } from "../source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
 import { createErrorLocator, type ErrorLocator } from "../source/error-location.ts";
@@ -43,8 +39,8 @@ export interface ReportContext {
   /** For a loop that needs a full network, lists the edits that would leave fewer messages in it. */
   readonly listRemedies?: (trace: Trace) => readonly PileUpRemedy[] | undefined;
   readonly locateError?: ErrorLocator;
-  /** Lists the likely mistakes in the source of the spec, followed by one about `stuckRun`. */
-  readonly listWarnings?: (stuckRun?: Trace) => readonly string[];
+  /** Returns the warning about a `stuckRun`, unless a comment accepts it. */
+  readonly listStuckWarnings?: (stuckRun: Trace) => readonly string[];
   readonly findOriginal?: OriginalTextFinder;
   /** Returns the command that replays a trace, or the reason why there is none. */
   readonly getReplayCommand: (trace: Trace) => string | undefined;
@@ -91,13 +87,8 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
-    listWarnings: (stuckRun) => {
-      const warnings = [...(adoptedWarnings.get(instance) ?? listSourceWarnings(instance, cwd))];
-      for (const text of listOldBuildWarnings(buildAssumptions.get(instance.address?.module)))
-        warnings.push(`${locateSpec(instance, cwd)}: ${text}`);
-      if (stuckRun !== undefined) warnings.push(locateStuckWarning(stuckRun, instance, cwd));
-      return removeAcceptedWarnings(warnings, cwd);
-    },
+    listStuckWarnings: (run) =>
+      removeAcceptedWarnings([locateStuckWarning(run, instance, cwd)], cwd),
   };
 };
 
@@ -112,28 +103,6 @@ const describeUnnamedConstants = ({ name, constants }: Instance<AnySpec>): strin
 /** The first line of a report. */
 export const formatHeading = (target: string, { unnamedConstants }: ReportContext): string =>
   escapeControlCharacters(unnamedConstants ? `${target} (${unnamedConstants})` : target);
-
-/** A test shows that the catalogue has no warnings, so its files need not be parsed. */
-export const listSourceWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>
-  isFromCatalogue({ instance })
-    ? []
-    : [
-        ...listSpecWarnings(findInstanceModule(instance), instance.spec, cwd, instance),
-        ...listTrivialGoalWarnings(instance, cwd),
-      ];
-
-const listTrivialGoalWarnings = (instance: Instance<AnySpec>, cwd: string): string[] =>
-  getTrivialGoals(instance).map((name) => {
-    const findProperty = createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd);
-    return `${findProperty(name)?.at ?? locateSpec(instance, cwd)}: ${name} checks nothing, because the goal of eventually is true in every initial state. If a value starts as null, require that it is set. If the goal must become true again later, use leadsTo or eventuallyAlways.`;
-  });
-
-const adoptedWarnings = new WeakMap<Instance<AnySpec>, readonly string[]>();
-
-/** Takes the warnings from the thread that checked an instance, since only it has the audit's. */
-export const adoptWarnings = (instance: Instance<AnySpec>, warnings: readonly string[]): void => {
-  adoptedWarnings.set(instance, warnings);
-};
 
 /** The warning points to the step at which the first process waits, or else to the spec. */
 const locateStuckWarning = (run: Trace, instance: Instance<AnySpec>, cwd: string): string => {

@@ -29,6 +29,7 @@ export const formatResultJson = (
     strength: result.strength,
     assumptions: result.assumptions,
     skipped: result.skipped,
+    mistakes: result.mistakes,
     ...(warnings.length === 0 ? {} : { warnings }),
     violations: result.violations,
     ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),

@@ -4,7 +4,6 @@ import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../async/definition.ts";
 import { check } from "../check/check.ts";
-import { followNamedImports } from "../check/node-features.ts";
 import { FAILING_VERDICTS } from "../check/verdict.ts";
 import { listInstances } from "../loader/exported-instances.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
@@ -157,7 +156,6 @@ const checkToCompletion = async (
 ): Promise<Result> => {
   const result = await check(instance, { signal, onProgress: createProgressLogger(instance) });
   if (result.stoppedBy === "interrupted") assertRecorded(result);
-  await followNamedImports();
   printCaveats(result, hasSibling);
   return result;
 };

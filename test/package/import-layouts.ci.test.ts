@@ -47,6 +47,7 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
       (title) => !output.includes(`\nviolated ${toSpecName(`${title} in`)}`),
     );
     expect(wrong, output.slice(-2_000)).toEqual([]);
+    expect(output).not.toContain("the check ran");
   });
 
   const runInside = (title: string, files: ProjectFiles) => {
@@ -66,7 +67,7 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
 
   const EDITED = LAYOUTS["a workspace that was edited after its build"];
 
-  test("a spec, a scenario and an application each name an old build without a known source", () => {
+  test("a spec, a scenario and an application each fail on an old build without a known source", () => {
     const { "lib/src/index.ts": source, ...files } = EDITED;
     const { output } = runInside("old build", {
       ...files,
@@ -81,9 +82,27 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
         export default scenario(() => {});`,
       "spec.unrelated.ts": createSpec("const LIMIT = 2;"),
     });
-    expect(output.match(/^verified /gm), output).toHaveLength(4);
-    expect(output.match(/ lib\/dist\/index\.js is up to date/g), output).toHaveLength(3);
+    expect(output.match(/^verified /gm), output).toHaveLength(1);
+    expect(output.match(/^error \S+ /gm), output).toHaveLength(3);
     expect(output.match(/ the check ran lib\/dist\/index\.js/g), output).toHaveLength(3);
+  });
+
+  test("check() fails if Node has loaded an old build, and passes once it is built again", () => {
+    const root = createProject({});
+    writeLayout(root, "program", {
+      ...EDITED,
+      "main.mjs": `import { check, instance, range, spec } from "quorate";
+        import "rules";
+        const idle = () => spec({ name: "idle", state: { n: range(0, 1) }, init: { n: 0 }, actions: { wait: { effect() {} } } });
+        const { verdict, mistakes } = await check(instance(idle, {}));
+        console.log(verdict, mistakes?.[0]);`,
+    });
+    const cwd = join(root, "program");
+    const run = () => spawnSync(process.execPath, ["main.mjs"], { cwd, encoding: "utf8" }).stdout;
+    expect(run()).toMatch(/^error main.mjs:3: the check ran lib\/dist\/index\.js/);
+    const soon = new Date(Date.now() + 1_000);
+    utimesSync(join(cwd, "lib/dist/index.js"), soon, soon);
+    expect(run()).toMatch(/^verified /);
   });
 
   test("the violations of a spec and a scenario name an old build too", () => {
@@ -97,7 +116,7 @@ describe.for(["module", "commonjs"])("in a %s package", (type) => {
         export default scenario((world) => world.process("a", async () => { throw new Error("no"); }));`,
     });
     expect(output.match(/^violated /gm), output).toHaveLength(2);
-    expect(output.match(/ lib\/dist\/index\.js is up to date/g), output).toHaveLength(2);
+    expect(output.match(/ (the check ran|assumes ) lib\/dist\/index/g), output).toHaveLength(2);
   });
 
   test("the error of a source that needs its bundler says to build again", () => {

@@ -5,7 +5,7 @@ import { quote } from "../../loader/syntax/nodes.ts";
 import { unwrapType } from "../../model/audit/id-types.ts";
 import { memoizeByObject } from "../../model/schema/memoize.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
-import type { Comparison, Observations, Operand, Warning } from "./observations.ts";
+import type { Comparison, Mistake, Observations, Operand } from "./observations.ts";
 import { getOrigin, hasType, isComposite, isNullable, listOptions, type Value } from "./values.ts";
 
 let nodeCount = 0;
@@ -30,15 +30,15 @@ export const listSides = ({ comparisons }: Observations): Side[] =>
   });
 
 /**
- * Returns the warnings about the literals in comparisons. A helper may compare a literal with
- * several things, so it gets a warning only if `judge` finds each of them wrong.
+ * Returns the mistakes among the literals in comparisons. A helper may compare a literal with
+ * several things, so it is a mistake only if `judge` finds each of them wrong.
  */
 export const findAlwaysWrong = (
   seen: Observations,
   getLiteral: (value: Value) => Node | undefined,
-  judge: (side: Side, literal: Value) => Warning | undefined,
-): Warning[] => {
-  const verdicts = new Map<string, (Warning | undefined)[]>();
+  judge: (side: Side, literal: Value) => Mistake | undefined,
+): Mistake[] => {
+  const verdicts = new Map<string, (Mistake | undefined)[]>();
   for (const side of listSides(seen)) {
     const options = listOptions(side.other.value);
     // A literal beside other values is a default, as in `s.status === (last ?? "none")`.
@@ -53,7 +53,7 @@ export const findAlwaysWrong = (
 };
 
 /** Finds `a !== b` for two rows of one list, which is meant to ask whether they are two rows. */
-export const findRowComparisons = (seen: Observations): Warning[] =>
+export const findRowComparisons = (seen: Observations): Mistake[] =>
   seen.comparisons.flatMap((comparison, i) => {
     const [{ value: a }, { value: b }] = comparison.operands;
     if (!hasType(a, isComposite) || !hasType(b, isComposite)) return [];
@@ -66,6 +66,8 @@ export const findRowComparisons = (seen: Observations): Warning[] =>
     const isChanged = (seen.changedAt.get(a.rowOf) ?? Number.POSITIVE_INFINITY) <= i;
     return {
       node,
+      // The search for equal rows, or the audit, may make it certain (spec-mistakes.ts).
+      mayBeRight: true,
       comparesRowsIn: seen.actions.get(comparison),
       ...(!isChanged && a.rowOf.kind === "typed" && { needsEqualRowsIn: a.rowOf.schemas[0] }),
       text: `${quote(node)} cannot tell two equal ${isList ? "rows" : "messages"} apart, because they are one object. Compare a field that is unique, or their indexes, as in ${isList ? "rows" : "[...network]"}.some((row, i) => ...). To compare their content, write equal(${left}, ${right}).`,
@@ -80,7 +82,7 @@ const asksForContent = ({ node, scope: { call } }: Comparison, seen: Observation
 };
 
 /** Finds `s.ann !== s.bob` and `s.rows.includes(s.ann)`, where `s.ann` is edited in place. */
-export const findPartComparisons = ({ comparisons }: Observations): Warning[] =>
+export const findPartComparisons = ({ comparisons }: Observations): Mistake[] =>
   comparisons.flatMap(({ node, operands, by }) => {
     const [{ value: a }, { value: b }] = operands;
     if (by === "content" || !hasType(a, isComposite) || !hasType(b, isComposite)) return [];
@@ -98,7 +100,7 @@ export const findPartComparisons = ({ comparisons }: Observations): Warning[] =>
   });
 
 /** Finds `s.order === CANCELLED` and `s.rows.includes({ ... })`. */
-export const findOwnObjectComparisons = (seen: Observations, spec: AnySpec): Warning[] => {
+export const findOwnObjectComparisons = (seen: Observations, spec: AnySpec): Mistake[] => {
   const shared = listSharedObjects(spec);
   return findAlwaysWrong(
     seen,
@@ -142,7 +144,7 @@ const mayEqual = (value: Value, actual: Untyped): boolean => {
 };
 
 /** Finds `s.owner !== undefined` for an optional, and `rows.find(...) !== null`. */
-export const findWrongMissingValues = (seen: Observations): Warning[] => {
+export const findWrongMissingValues = (seen: Observations): Mistake[] => {
   const sides = listSides(seen).filter(
     ({ other: { node, value } }) =>
       // A member of an object may get another value later, so the constant must be written here.
@@ -179,7 +181,7 @@ export const findWrongMissingValues = (seen: Observations): Warning[] => {
 };
 
 /** Finds `if (s.owner)`. The audit reports that as an error, but only in the calls that it samples. */
-export const findTruthTestsOfIds = ({ truthTests }: Observations): Warning[] =>
+export const findTruthTestsOfIds = ({ truthTests }: Observations): Mistake[] =>
   truthTests.flatMap(({ node, value }) => {
     if (!hasType(value, (type) => unwrapType(type).kind === "ids")) return [];
     const id = quote(node);
@@ -191,7 +193,7 @@ export const findTruthTestsOfIds = ({ truthTests }: Observations): Warning[] =>
   });
 
 /** Finds `m.to === client` for a message of any type, if some types go to another kind of ids. */
-export const findMixedIdComparisons = (seen: Observations): Warning[] => {
+export const findMixedIdComparisons = (seen: Observations): Mistake[] => {
   const sides = listSides(seen);
   // Code that tests a message's `type`, or whether it has a field, knows what kind it is.
   const narrowed = new Set([
@@ -211,6 +213,8 @@ export const findMixedIdComparisons = (seen: Observations): Warning[] => {
     const [one, another] = kinds;
     return {
       node,
+      // Another field of the message may already have told the kinds apart.
+      mayBeRight: true,
       text: `${quote(node)} cannot tell ${one}1 from ${another}1, because ids are numbers, and ${quote(subject.node)} may be either. Test the type first, or use where({ type, ... }).`,
     };
   });

@@ -4,19 +4,25 @@ import { DECLARED } from "../../../specs/language/spec.ts";
 import { getConfusedRows } from "../../model/audit/row-audit.ts";
 import { createDefinitionFinder } from "../../source/definitions.ts";
 import { findThrowLocation } from "../../source/error-location.ts";
-import type { Warning } from "./observations.ts";
+import type { Mistake } from "./observations.ts";
+
+const isMadeBy = ({ comparesRowsIn }: Mistake, action: string): boolean =>
+  comparesRowsIn === action || comparesRowsIn === "";
+
+/** Whether the audit has seen the action that makes this comparison confuse two rows. */
+export const hasConfusedRows = (spec: AnySpec, comparison: Mistake): boolean =>
+  [...getConfusedRows(spec)].some(([action]) => isMadeBy(comparison, action));
 
 /** Leaves out an action for which `known` already points to the comparison itself. */
-export const listConfusedRowWarnings = (
+export const listConfusedRows = (
   module: string | undefined,
   spec: AnySpec,
-  known: readonly Warning[],
+  known: readonly Mistake[],
   cwd: string,
 ): string[] => {
   const findAction = createDefinitionFinder(module, spec, cwd, ["actions"]);
   const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
-  const isKnown = (action: string) =>
-    known.some(({ comparesRowsIn }) => comparesRowsIn === action || comparesRowsIn === "");
+  const isKnown = (action: string) => known.some((mistake) => isMadeBy(mistake, action));
   return [...getConfusedRows(spec)]
     .filter(([action]) => !isKnown(action))
     .map(

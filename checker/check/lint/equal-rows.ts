@@ -1,5 +1,5 @@
 // Finds out whether a list or a network ever holds two equal rows. If it never does, then `a !== b`
-// on its rows means what it does in JavaScript, and needs no warning.
+// on its rows means what it does in JavaScript, and is no mistake.
 //
 // This takes a search of its own, which only a spec with such a comparison pays for.
 import { equal } from "../../../specs/language/equal.ts";
@@ -16,31 +16,29 @@ import {
   type Schema,
   type Untyped,
 } from "../../model/schema/schema.ts";
-import { getCpuTimeMs } from "../../platform/runtime.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
 import { runWithWatchdog } from "../../search/watchdog.ts";
 import { createSearchNow } from "../engine.ts";
 
-const LIMITS = { states: 1_000_000, bytes: Number.POSITIVE_INFINITY };
-const MAX_CPU_MS = 10_000;
+/** Returns undefined if `maxStates` are too few to tell, or if the states alone cannot. */
+export const hasEqualRows = (
+  instance: Instance<AnySpec>,
+  rows: Schema,
+  maxStates: number,
+): boolean | undefined => {
+  try {
+    return searchForEqualRows(instance, unwrapType(rows), maxStates);
+  } catch {
+    // The check itself reports the errors of a spec.
+    return undefined;
+  }
+};
 
-const getAnswers = memoizeByObject((instance: Instance<AnySpec>) =>
-  memoizeByObject((rows: Schema) => {
-    try {
-      return { areDistinct: searchForEqualRows(instance, rows) === "exhausted" };
-    } catch {
-      // The check itself reports the errors of a spec.
-      return { areDistinct: false };
-    }
-  }),
-);
-
-/** Also returns false if the instance is too large to tell. */
-export const areRowsAlwaysDistinct = (instance: Instance<AnySpec>, rows: Schema): boolean =>
-  getAnswers(instance)(unwrapType(rows)).areDistinct;
-
-/** Returns how the search ended, or undefined if the states alone cannot decide. */
-const searchForEqualRows = (instance: Instance<AnySpec>, rows: Schema): string | undefined => {
+const searchForEqualRows = (
+  instance: Instance<AnySpec>,
+  rows: Schema,
+  maxStates: number,
+): boolean | undefined => {
   const isRows = (type: Schema) => getDeclaredType(type) === getDeclaredType(rows);
   const containsRows: (type: Schema) => boolean = memoizeByObject(
     (type: Schema) => isRows(type) || listChildSchemas(type).some(containsRows),
@@ -70,11 +68,10 @@ const searchForEqualRows = (instance: Instance<AnySpec>, rows: Schema): string |
     variables.every(({ name, schema }) => areDistinctIn(schema, () => state[name]));
   const invariants = [{ name: "distinctRows", holds }];
   const search = createSearchNow({ ...model, invariants, deadlock: false, skipsAudits: true });
-  const deadlineMs = getCpuTimeMs() + MAX_CPU_MS;
-  while (getCpuTimeMs() < deadlineMs) {
-    const ending = runWithWatchdog(() => search.advance(SLICE_MS, LIMITS));
-    if (search.findings.length > 0) return "violated";
-    if (ending !== "more") return ending;
+  const limits = { states: maxStates, bytes: Number.POSITIVE_INFINITY };
+  for (;;) {
+    const ending = runWithWatchdog(() => search.advance(SLICE_MS, limits));
+    if (search.findings.length > 0) return true;
+    if (ending !== "more") return ending === "exhausted" ? false : undefined;
   }
-  return undefined;
 };

@@ -1,12 +1,13 @@
 // Finds code that takes the keys of a partial map for those that have a value. The source shows
 // this also in code that never ran, and the audit also under other names.
+import type { Node } from "@babel/types";
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { isDeclaredPartial } from "../../../specs/language/types/map-type.ts";
 import { contains, quote } from "../../loader/syntax/nodes.ts";
 import { listKeyListings } from "../../model/audit/key-listings.ts";
 import { listChildSchemas, type Schema } from "../../model/schema/schema.ts";
 import { findThrowLocation, isCalledFromQuorate } from "../../source/error-location.ts";
-import type { Observations, Warning } from "./observations.ts";
+import type { Mistake, Observations } from "./observations.ts";
 import { hasType, isNullable, listOptions, type Value } from "./values.ts";
 
 const PROBLEM = "also sees the keys without a value, because a partial map keeps them with null.";
@@ -25,22 +26,21 @@ const isMap = (value: Value, test: (type: Schema) => boolean): boolean =>
 const hasNullValues = (type: Schema): boolean => type.kind === "map" && isNullable(type.values);
 
 /** Finds `Object.entries(s.files)`, `key in s.files` and `Object.values(s.files).length`. */
-export const findKeyTests = ({ keyListings, keyTests }: Observations): Warning[] => {
+export const findKeyTests = ({ keyListings, keyTests }: Observations): Mistake[] => {
+  const tests = keyTests.filter(({ value }) => isMap(value, hasNullValues));
+  const startsWith = (test: Node, listing: Node) =>
+    listing.start === test.start && contains(test, listing);
   const listings = keyListings
     .filter(({ map }) => isMap(map.value, isDeclaredPartial))
     .map(({ node, lister, map }) => {
       const name = map.value.kind === "typed" ? quote(map.node) : "map";
       const code = lister === "for…in" ? `for…in over ${quote(node)}` : quote(node);
-      return { node, text: describeListing(code, lister, name) };
+      // Code that does not count the keys or look one up may go on to skip the nulls.
+      const mayBeRight = !tests.some((test) => startsWith(test.node, node));
+      return { node, mayBeRight, text: describeListing(code, lister, name) };
     });
-  const tests = keyTests
-    .filter(
-      ({ node }) =>
-        !listings.some(
-          (listing) => listing.node.start === node.start && contains(node, listing.node),
-        ),
-    )
-    .filter(({ value }) => isMap(value, hasNullValues))
+  const otherTests = tests
+    .filter(({ node }) => !listings.some((listing) => startsWith(node, listing.node)))
     .map(({ node, value }) => {
       const has =
         node.type === "BinaryExpression"
@@ -50,7 +50,7 @@ export const findKeyTests = ({ keyListings, keyTests }: Observations): Warning[]
       const fix = node.type.endsWith("MemberExpression") ? size : has;
       return { node, text: `${quote(node)} ${PROBLEM} Write ${fix}.` };
     });
-  return [...listings, ...tests];
+  return [...listings, ...otherTests];
 };
 
 /** Immer lists the keys of what it copies or freezes. */

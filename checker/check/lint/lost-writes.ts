@@ -8,10 +8,10 @@ import {
   stripTypes,
 } from "../../loader/syntax/nodes.ts";
 import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
-import type { Observations, Warning, Write } from "./observations.ts";
+import type { Mistake, Observations, Write } from "./observations.ts";
 import { getOrigin, type Value } from "./values.ts";
 
-export const findLostWrites = ({ writes }: Observations): Warning[] =>
+export const findLostWrites = ({ writes }: Observations): Mistake[] =>
   writes.flatMap((write) => {
     const problem = describeOutsideWrite(write) ?? describeParameterWrite(write);
     return problem === undefined ? [] : { node: write.node, text: problem };
@@ -58,7 +58,7 @@ const describeParameterWrite = ({ scope, target, isVariable }: Write): string | 
 };
 
 /** Finds `if (...) me.goto("done");` with more statements after it. */
-export const findJumpsWithoutReturn = ({ functions }: Observations): Warning[] =>
+export const findJumpsWithoutReturn = ({ functions }: Observations): Mistake[] =>
   [...functions]
     .filter((node) => getText(node).includes(".goto("))
     .flatMap(listDescendants)
@@ -72,6 +72,7 @@ export const findJumpsWithoutReturn = ({ functions }: Observations): Warning[] =
       if (getCalleeName(call) !== "goto") return [];
       return {
         node: call,
+        mayBeRight: true,
         text: "the rest of the step still runs after goto. Write return me.goto(...) to skip it, or move the goto to the end of the step.",
       };
     });

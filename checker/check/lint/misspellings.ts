@@ -9,7 +9,7 @@ import { unwrapType } from "../../model/audit/id-types.ts";
 import { isScalar, type ScalarSchema } from "../../model/schema/schema.ts";
 import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
 import { findAlwaysWrong } from "./comparisons.ts";
-import type { Observations, Warning } from "./observations.ts";
+import type { Mistake, Observations } from "./observations.ts";
 import { type Constant, getString, hasType } from "./values.ts";
 
 export interface SpecSource {
@@ -21,7 +21,7 @@ export interface SpecSource {
   readonly otherTexts: readonly string[];
 }
 
-export const findMisspellings = (seen: Observations, source: SpecSource): Warning[] => {
+export const findMisspellings = (seen: Observations, source: SpecSource): Mistake[] => {
   let declarations: Declarations | undefined;
   return findAlwaysWrong(
     seen,

@@ -1,4 +1,4 @@
-// Warns of a `clear` that drops more than it says, and of kinds of process that share a queue.
+// Finds a `clear` that drops more than it says, and kinds of process that share a queue.
 import type { Node } from "@babel/types";
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { readSource, type SourceText } from "../../loader/source-text.ts";
@@ -17,7 +17,7 @@ import { findSharedQueue } from "../../model/schema/endpoints.ts";
 import { isScalar, type NetworkSchema, type Schema } from "../../model/schema/schema.ts";
 import { findThrowLocation, findUserFrame } from "../../source/error-location.ts";
 import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
-import type { Warning } from "./observations.ts";
+import type { LocatedMistake, Mistake } from "./observations.ts";
 
 const describeClear = ({ cause, field, source }: BroadClear): string => {
   if (cause === "overlap")
@@ -65,13 +65,14 @@ const declaresOptional = (parameter: Node, name: string): boolean =>
     return (optional || node.type === "AssignmentPattern") && (left ?? key ?? node).name === name;
   });
 
-export const listClearWarnings = (spec: AnySpec, cwd: string): string[] =>
+/** Only a pattern that is undefined as a whole is surely not meant, as `clear()` says the same. */
+export const listBroadClears = (spec: AnySpec, cwd: string): LocatedMistake[] =>
   getBroadClears(spec)
     .filter((clear) => !isOptionalParameter(clear))
-    .map(
-      (clear) =>
-        `${findThrowLocation(clear.origin.stack, cwd) ?? spec.name}: ${describeClear(clear)}`,
-    );
+    .map((clear) => ({
+      line: `${findThrowLocation(clear.origin.stack, cwd) ?? spec.name}: ${describeClear(clear)}`,
+      mayBeRight: clear.field !== undefined,
+    }));
 
 /** A spec that failed validation gets warnings too, so its types may be anything. */
 const isAddressedNetwork = (type: Schema | undefined): type is NetworkSchema =>
@@ -84,13 +85,14 @@ export const findSharedQueues = (
   spec: AnySpec,
   sources: readonly SourceText[],
   specCall: Node,
-): Warning[] =>
+): Mistake[] =>
   (Object.values(spec.state ?? {}) as Schema[]).filter(isAddressedNetwork).flatMap((network) => {
     const shared = findSharedQueue(network);
     if (shared === undefined) return [];
     const { types, from, to } = shared;
     return {
       node: findMessageType(sources, types[1]) ?? specCall,
+      mayBeRight: true,
       text: `${types.join(" and ")} connect different kinds of process whose numbers overlap, so they share the queue from ${from.value} to ${to.value}, and neither can overtake the other. Declare each kind with ids, or with numbers of its own. If they are one kind, use the same constant for both.`,
     };
   });

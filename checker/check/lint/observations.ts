@@ -61,11 +61,19 @@ export class Observations {
   }
 }
 
-export interface Warning {
+export interface Mistake {
   readonly node: Node;
   readonly text: string;
-  /** If set, the warning applies only if a list or a network of this type ever has equal rows. */
+  /** Set if the code may well be right. It then gets a warning, and does not fail the check. */
+  readonly mayBeRight?: boolean;
+  /** If set, it is a mistake only if a list or a network of this type ever has equal rows. */
   readonly needsEqualRowsIn?: Schema;
   /** For a comparison of rows, the action that makes it. */
   readonly comparesRowsIn?: string | undefined;
+}
+
+/** A mistake as the user reads it. */
+export interface LocatedMistake extends Pick<Mistake, "mayBeRight"> {
+  /** It has the form `file:line: text`. */
+  readonly line: string;
 }

@@ -33,39 +33,42 @@ export interface SkipOptions {
   readonly specOnlyFlag?: string;
   /** Whether the command uses a file's mutants and all its instances, not only the default ones. */
   readonly usesAllExports?: boolean;
+  /** Whether the command fails if it skips what the author probably meant to check. */
+  readonly isError?: boolean;
 }
+
+const ACCEPT_ADVICE =
+  "If that is intended, put this comment on the line that is named: // quorate-accept: the reason";
 
 /** The names that test runners look for. A spec may have the last two as well. */
 const LIKELY_TEST = /\.(test|spec)\.\w+$|[/\\]__tests__[/\\]/;
 
 /**
- * Prints a line for each skipped file in the folders that the targets name. Returns those that are
- * warnings, which start with their location.
+ * Prints a line for each skipped file in the folders that the targets name. Returns those about what
+ * the author probably meant to check, which start with their location.
  */
 export const reportSkippedFiles = async (
   targets: readonly string[],
   sources: TargetSources,
   options: SkipOptions = {},
 ): Promise<string[]> => {
-  const warnings: string[] = [];
-  for (const { path, reason, variable, isSuspect } of await findSkippedFiles(
-    targets,
-    sources,
-    options,
-  )) {
+  const unchecked: string[] = [];
+  const notify = (line: string) => sources.notify?.(escapeControlCharacters(line));
+  const skipped = await findSkippedFiles(targets, sources, options);
+  for (const { path, reason, variable, isSuspect } of skipped) {
     const file = relative(sources.cwd, path);
     const subject =
       variable === undefined
         ? "1: this file"
         : `${findDeclarationLine(path, variable)}: ${variable}`;
-    const warning = `${file}:${subject} is not checked, because ${reason}`;
-    const warns = isSuspect && removeAcceptedWarnings([warning], sources.cwd).length > 0;
-    if (warns) warnings.push(warning);
-    if (!warns && variable !== undefined) continue;
-    const line = warns ? `warning: ${warning}` : `note: ${file} is not checked, because ${reason}`;
-    sources.notify?.(escapeControlCharacters(line));
+    const line = `${file}:${subject} is not checked, because ${reason}`;
+    if (isSuspect && removeAcceptedWarnings([line], sources.cwd).length > 0) {
+      unchecked.push(line);
+      notify(`${options.isError ? "error" : "warning"}: ${line}`);
+    } else if (variable === undefined) notify(`note: ${file} is not checked, because ${reason}`);
   }
-  return warnings;
+  if (options.isError && unchecked.length > 0) notify(ACCEPT_ADVICE);
+  return unchecked;
 };
 
 const findDeclarationLine = (path: string, variable: string): number => {

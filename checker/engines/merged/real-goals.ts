@@ -3,7 +3,6 @@
 import { getAudit } from "../../model/audit/spec-audit.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
-import { recordTrivialGoals } from "../../search/liveness/trivial-goals.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";
@@ -36,11 +35,6 @@ export class RealGoals {
       this.#record(row, this.#real.decode(words), false);
       yield;
     }
-  }
-
-  /** Has the report warn about each `eventually` whose goal holds from the start. */
-  noteTrivialGoals(): void {
-    recordTrivialGoals(this.#model, this.#recorder.tables, [...this.#real.initials.keys()]);
   }
 
   /** Throws if a property has a mistake that shows in this state. The audit favors one that `isNew`. */

@@ -16,24 +16,14 @@ interface TestCase {
 
 /**
  * Each target is a test suite, with one case per property, one for the overall result, and one per
- * warning. A warning about a file that was not checked gets a suite of its own.
+ * warning.
  */
-export const formatJunitReport = (
-  reported: readonly ReportedResult[],
-  fileWarnings: readonly CiFinding[] = [],
-): string => {
-  const suites = [
-    ...reported.map(({ result, findings }) => ({
-      name: formatSuiteName(result),
-      seconds: result.seconds,
-      cases: buildTestCases(result, findings),
-    })),
-    ...fileWarnings.map((warning) => ({
-      name: warning.target,
-      seconds: 0,
-      cases: [buildWarningCase(warning)],
-    })),
-  ];
+export const formatJunitReport = (reported: readonly ReportedResult[]): string => {
+  const suites = reported.map(({ result, findings }) => ({
+    name: formatSuiteName(result),
+    seconds: result.seconds,
+    cases: buildTestCases(result, findings),
+  }));
   const all = suites.flatMap(({ cases }) => cases);
   const seconds = reported.reduce((sum, { result }) => sum + result.seconds, 0);
   return [

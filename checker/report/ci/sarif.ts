@@ -40,7 +40,7 @@ const RULE_TEXTS: Record<CiFinding["type"], readonly [description: string, help:
     "If the change is deliberate, update the option expect of the instance.",
   ],
   warning: [
-    "The code probably does not check what its author meant.",
+    "The code may not check what its author meant.",
     "Fix the cause, or accept the warning with a comment on its line: // quorate-accept: the reason",
   ],
 };

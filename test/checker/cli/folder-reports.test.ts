@@ -77,16 +77,18 @@ test("each candidate that is not checked is named with the reason", async () => 
     "specs/two.test.js": GOOD["specs/one.js"],
     "specs/unexported.js": UNEXPORTED,
   });
-  const { status, stderr } = await runCli(cwd, "check", "specs");
-  expect(status).toBe(0);
+  const { status, stdout, stderr } = await runCli(cwd, "check", "specs");
+  expect(status).toBe(2);
+  expect(stdout).toMatch(/^verified gate\/1 .*^1 of 4 as /ms);
   expect(stderr.trimEnd().split("\n")).toEqual([
     "note: specs/bugs.js is not checked, because it exports only mutants, which quorate mutants checks.",
     "note: specs/large.js is not checked, because all its instances have default: false. Name the file to check them.",
     "note: specs/app.js is not checked, because it only uses Quorate, and exports no instance.",
-    "warning: specs/dangling.js:1: this file is not checked, because it imports ./moved.js, which does not exist.",
+    "error: specs/dangling.js:1: this file is not checked, because it imports ./moved.js, which does not exist.",
     "note: specs/two.test.js is not checked, because it is a test. Name the file to check it.",
-    "warning: specs/unexported.js:1: this file is not checked, because it exports no instance. Export one with: export const small = instance(spec, constants)",
-    "warning: specs/build/steps.js:1: this file is not checked, because the folder specs/build is searched only if you name it.",
+    "error: specs/unexported.js:1: this file is not checked, because it exports no instance. Export one with: export const small = instance(spec, constants)",
+    "error: specs/build/steps.js:1: this file is not checked, because the folder specs/build is searched only if you name it.",
+    "If that is intended, put this comment on the line that is named: // quorate-accept: the reason",
   ]);
   expect((await runCli(cwd, "mutants", "./specs", "--if-present")).status).toBe(1);
 });
@@ -100,7 +102,7 @@ const UNRESOLVED = {
   imports: "#moved",
 };
 
-test("a file that may get an instance from an import that resolves to nothing gets a warning", async () => {
+test("a file that may get an instance from an import that resolves to nothing is an error", async () => {
   const callHelper = (specifier: string) =>
     `import { gateFor } from "${specifier}"; export const two = gateFor(2);`;
   const cwd = createProject({
@@ -115,15 +117,15 @@ test("a file that may get an instance from an import that resolves to nothing ge
     "specs/indirect.spec.ts": callHelper("../lib"),
     "specs/scripts/seed.js": 'import "./generated.js";',
   });
-  const { status, stderr } = await runCli(cwd, "check", "./specs", "--fail-on-warnings");
+  const { status, stderr } = await runCli(cwd, "check", "./specs");
   for (const [name, from] of Object.entries(UNRESOLVED))
     expect(stderr).toContain(
-      `warning: specs/${name}/it.ts:1: this file is not checked, because it imports ${from}, which`,
+      `error: specs/${name}/it.ts:1: this file is not checked, because it imports ${from}, which`,
     );
-  const indirect = /^warning: specs.indirect.spec.ts:1: .* lib.index.ts imports @shop.unbuilt, /m;
+  const indirect = /^error: specs.indirect.spec.ts:1: .* lib.index.ts imports @shop.unbuilt, /m;
   expect(stderr).toMatch(indirect);
   expect(stderr).toContain("note: specs/scripts/seed.js is not checked, because it imports ./gen");
-  expect(status).toBe(1);
+  expect(status).toBe(2);
   expect((await runCli(cwd, "check")).stderr).toMatch(indirect);
   expect((await runCli(cwd, "check", "./specs/unbuilt")).stderr).toContain("imports @shop/unbuilt");
   expect((await runCli(cwd, "check", "specs/unbuilt/it.ts")).stderr).toContain("build it first");
@@ -167,7 +169,7 @@ test("an instance without its constants is told to pass them", async () => {
   );
 });
 
-test("a spec behind an index file, and an instance that is not exported, get warnings", async () => {
+test("a spec behind an index file, and an instance that is not exported, are errors in every report", async () => {
   const cwd = createProject({
     "specs/gate.js": GATE,
     "specs/orphan.js": GATE.replace("const gate", "const orphan").replace(
@@ -179,9 +181,12 @@ test("a spec behind an index file, and an instance that is not exported, get war
   });
   const { stderr } = await runCli(cwd, "check", "./specs");
   expect(stderr.match(/^.* is not checked/gm)).toEqual([
-    "warning: specs/one.js:3: two is not checked",
-    "warning: specs/orphan.js:1: this file is not checked",
+    "error: specs/one.js:3: two is not checked",
+    "error: specs/orphan.js:1: this file is not checked",
   ]);
+  expect((await annotate(cwd, "./specs")).stdout).toMatch(/^::error file=specs.one.js,line=3,/m);
+  const junit = await runCli(cwd, "check", "./specs", "--reporter", "junit");
+  expect(junit.stdout).toMatch(/<testsuite name="specs\/orphan.js".* errors="1"/);
 });
 
 test("an error in the arguments is in the report too", async () => {
@@ -197,7 +202,7 @@ test("an error in the arguments is in the report too", async () => {
 });
 
 test("warnings are in every report once, and fail the run only with the flag", async () => {
-  const cwd = createProject({ "counter.js": createProgram(""), "gate.js": GATE });
+  const cwd = createProject({ "counter.js": createProgram("") });
   const listLevels = async (...flags: string[]) => {
     const sarif = await runCli(cwd, "check", ".", "--reporter", "sarif", ...flags);
     const junit = await runCli(cwd, "check", ".", "--reporter", "junit", ...flags);
@@ -212,17 +217,17 @@ test("warnings are in every report once, and fail the run only with the flag", a
   };
   expect(await listLevels()).toEqual({
     status: 0,
-    annotations: ["::warning file=counter.js,line=4", "::warning file=gate.js,line=1"],
-    sarif: ["warning", "warning"],
-    cases: 2,
+    annotations: ["::warning file=counter.js,line=4"],
+    sarif: ["warning"],
+    cases: 1,
     failures: "0",
   });
   expect(await listLevels("--fail-on-warnings")).toEqual({
     status: 1,
-    annotations: ["::error file=counter.js,line=4", "::error file=gate.js,line=1"],
-    sarif: ["error", "error"],
-    cases: 2,
-    failures: "2",
+    annotations: ["::error file=counter.js,line=4"],
+    sarif: ["error"],
+    cases: 1,
+    failures: "1",
   });
   expect(await runCli(cwd, "check", "counter.js", "--json", "--fail-on-warnings")).toMatchObject({
     status: 1,
@@ -279,4 +284,16 @@ test("--json lists the warnings", async () => {
   const cwd = createProject({ "counter.js": createProgram("") });
   const { stdout } = await runCli(cwd, "check", "counter.js#a", "--json");
   expect(JSON.parse(stdout).warnings).toEqual([expect.stringMatching(/^counter.js:4: /)]);
+});
+
+test("a mistake that several instances share is one error at its line, in every report", async () => {
+  const source = createProgram("").replace(/step: .*/, "step: ({ n }) => { n = 1; },");
+  const cwd = createProject({ "counter.js": source });
+  const { status, stdout } = await annotate(cwd, ".");
+  expect(status).toBe(2);
+  expect(stdout.match(/^::\w+ file=[^,]+,line=\d+/gm)).toEqual(["::error file=counter.js,line=4"]);
+  const json = await runCli(cwd, "check", "counter.js#a", "--json");
+  expect(JSON.parse(json.stdout).mistakes).toEqual([
+    expect.stringMatching(/^counter.js:4: n is a copy/),
+  ]);
 });

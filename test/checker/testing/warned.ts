@@ -1,8 +1,9 @@
-// Specs that are verified, but get warnings.
+// Specs in which the search finds nothing, but whose source has a mistake or gets a warning.
 import {
   eventually,
   forEach,
   instance,
+  oneOf,
   range,
   setOf,
   spec,
@@ -44,6 +45,29 @@ const idle = () =>
     },
   });
 
+/** Its step changes a copy, so nothing is ever sold. */
+const seats = () =>
+  spec({
+    name: "seats",
+    state: { sold: range(0, 2) },
+    init: { sold: 0 },
+    actions: { buy: { effect: ({ sold }) => void sold++ } },
+    invariants: { neverOversold: (s) => s.sold <= 1 },
+  });
+
+/** Its invariant is violated only because of the misspelling. */
+const orders = () =>
+  spec({
+    name: "orders",
+    state: { status: oneOf("open", "paid") },
+    init: { status: "paid" },
+    actions: { wait: { effect: () => {} } },
+    invariants: { isPaid: (s) => (s.status as string) === "payed" },
+  });
+
+export const lostWrite = instance(seats, {});
+export const misspelled = instance(orders, {});
+export const expectsViolation = instance(orders, {}, { expect: { verdict: "violated" } });
 export const flawed = instance(picker, {});
 export const startsAnywhere = instance(toggle, {});
 export const accepted = instance(idle, {});

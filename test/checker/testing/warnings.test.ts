@@ -1,11 +1,19 @@
-// A test that passes prints the same warnings as the command.
+// A test fails on the same mistakes as the command, and prints the same warnings.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { assertHolds, check, resultWarnings } from "../../../checker/index.ts";
+import { assertHolds, check, resultText } from "../../../checker/index.ts";
 import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
 import "../../../checker/testing/vitest.ts";
-import { accepted, flawed, startsAnywhere } from "./warned.ts";
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import {
+  accepted,
+  expectsViolation,
+  flawed,
+  lostWrite,
+  misspelled,
+  startsAnywhere,
+} from "./warned.ts";
 
-const RUNNERS: Record<string, (instance: typeof flawed) => Promise<void>> = {
+const RUNNERS: Record<string, (instance: Instance<AnySpec>) => Promise<void>> = {
   assertHolds,
   toHold: (instance) => expect(instance).toHold(),
   testSpecs: async (instance) => {
@@ -32,13 +40,40 @@ test("not.toBreak prints the warnings", async () => {
   expect(calls).toEqual([[expect.stringContaining("depends on the order")]]);
 });
 
-test("eventually gets a warning only if its goal is true at every start, for every value", async () => {
-  expect(resultWarnings(await check(startsAnywhere))).toEqual([
-    expect.stringMatching(/warned.ts:\d+: isSmall checks nothing/),
-  ]);
+test.for(Object.keys(RUNNERS))("%s fails on a lost write, and says what to write", (name) =>
+  expect(RUNNERS[name](lostWrite)).rejects.toThrow(
+    /× .*warned.ts:\d+: sold is a copy.*s\.sold = .*\/\/ quorate-accept: the reason/s,
+  ),
+);
+
+test("after a mistake, no property counts as verified", async () => {
+  const { verdict, properties, message } = await check(lostWrite);
+  expect([verdict, properties.neverOversold.verdict]).toEqual(["error", "incomplete"]);
+  expect(message).toContain("sold is a copy");
 });
 
-test("an accepted warning is not printed", async () => {
+test("an unexpected counterexample keeps its verdict, and is followed by the mistake", async () => {
+  const result = await check(misspelled);
+  expect(result.verdict).toBe("violated");
+  expect(resultText(result)).toMatch(/× the invariant isPaid .*× .*did you mean paid\?/s);
+});
+
+test("a violation that may be due to a mistake does not pass as expected", async () => {
+  await expect(assertHolds(expectsViolation)).rejects.toThrow("did you mean paid?");
+  await expect(expect(misspelled).toBreak("isPaid")).rejects.toThrow("did you mean paid?");
+});
+
+test.for(["compiled", "reference", "merged"] as const)(
+  "with the %s engine, eventually is an error only if its goal is true at every start, for every value",
+  async (engine) => {
+    expect(await check(startsAnywhere, { engine })).toMatchObject({
+      verdict: "error",
+      mistakes: [expect.stringMatching(/warned.ts:\d+: isSmall checks nothing/)],
+    });
+  },
+);
+
+test("an accepted mistake passes, and is not printed", async () => {
   const calls = captureWarnings();
   await assertHolds(accepted);
   expect(calls).toEqual([]);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check, resultWarnings } from "../../../../checker/index.ts";
+import { check } from "../../../../checker/index.ts";
 import {
   ids,
   instance,
@@ -36,14 +36,18 @@ const pending = ({ isUnique }: { isUnique: boolean }) =>
     },
   });
 
-const WARNING = expect.stringContaining("row !== found cannot tell two equal rows apart");
+const MISTAKE = expect.stringContaining("row !== found cannot tell two equal rows apart");
 
-test("comparing rows gets a warning only in an instance that has equal rows", async () => {
-  expect(resultWarnings(await check(instance(pending, { isUnique: true })))).toEqual([]);
-  expect(resultWarnings(await check(instance(pending, { isUnique: false })))).toEqual([WARNING]);
+test("comparing rows is an error only in an instance that has equal rows", async () => {
+  const unique = await check(instance(pending, { isUnique: true }));
+  expect([unique.verdict, unique.warnings]).toEqual(["verified", undefined]);
+  expect(await check(instance(pending, { isUnique: false }))).toMatchObject({
+    verdict: "error",
+    mistakes: [MISTAKE],
+  });
 });
 
-test("rows that are equal only in the middle of an effect get the warning", async () => {
+test("rows that are equal only in the middle of an effect are an error too", async () => {
   const renewing = () =>
     spec({
       name: "renewing",
@@ -60,5 +64,5 @@ test("rows that are equal only in the middle of an effect get the warning", asyn
         },
       },
     });
-  expect(resultWarnings(await check(instance(renewing, {})))).toEqual([WARNING]);
+  expect((await check(instance(renewing, {}))).mistakes).toEqual([MISTAKE]);
 });

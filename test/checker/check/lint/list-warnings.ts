@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
-import { listSpecWarnings } from "../../../../checker/check/lint/spec-warnings.ts";
+import { findSpecMistakes } from "../../../../checker/check/lint/spec-mistakes.ts";
 import * as language from "../../../../specs/language/index.ts";
 import { blocks } from "../../../docs/pages.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /**
- * Runs the source of a file, and returns the specs that it builds and their warnings. Every import
+ * Runs the source of a file, and returns the specs that it builds and their mistakes. Every import
  * gives the language, unless it is among `modules`. `files` are saved beside it.
  */
 export const examineSource = (
@@ -37,10 +37,14 @@ export const examineSource = (
   const { code } = transformSync(source, { loader: "ts", format: "cjs", define });
   const module = { exports: {} };
   new Function("require", "module", code)((name: string) => modules[name] ?? quorate, module);
+  const found = specs.map((one) => findSpecMistakes(file, one, folder));
+  const mistakes = found.flatMap((one) => one.mistakes);
   return {
     exports: module.exports,
     specs,
-    warnings: [...new Set(specs.flatMap((one) => listSpecWarnings(file, one, folder)))],
+    warnings: [...new Set(mistakes.map(({ line }) => line))],
+    isCertain: mistakes.some(({ mayBeRight }) => !mayBeRight),
+    isPartial: found.some(({ isPartial }) => isPartial),
   };
 };
 

@@ -1,7 +1,7 @@
 // The warnings about networks. Each case is an effect on a network with three messages.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { check, resultWarnings } from "../../../../checker/index.ts";
+import { check } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { parseWarning } from "../../../../checker/source/accepted-warnings.ts";
 import {
@@ -40,10 +40,10 @@ const listWarnings = async (net: Untyped, act: Action, messages: Untyped = MESSA
       },
     });
   const result = await check(instance(inbox, {}));
-  expect(result.verdict, result.message).toBe("verified");
-  return resultWarnings(result).map(
-    (warning) => `${LINES[parseWarning(warning)!.line - 1]} ${warning}`,
-  );
+  const { mistakes = [], warnings = [] } = result;
+  expect(result.verdict, result.message).toBe(mistakes.length > 0 ? "error" : "verified");
+  const quote = (text: string) => `${LINES[parseWarning(text)!.line - 1]} ${text}`;
+  return [...mistakes.map((text) => `error: ${quote(text)}`), ...warnings.map(quote)];
 };
 
 const PUT = { type: "Put" };
@@ -67,13 +67,13 @@ test.for<[string, Untyped, Action, RegExp?]>([
     "clearing undefined",
     bag,
     (net) => net.clear(net.where({ ...PUT, from: 2 })[0]),
-    /\(net\) =>.*drops every message/,
+    /^error: .*\(net\) =>.*drops every message/,
   ],
   [
     "clearing by an undefined field",
     queues,
     (net) => net.clear({ to: undefined }),
-    /undefined for to/,
+    /^ .*undefined for to/,
   ],
   ["leaving out an optional parameter", bag, (net) => drop(net, 1)],
   ["leaving out an optional field of a parameter", bag, (net) => dropLink(net, { from: 1 })],

@@ -2,10 +2,12 @@
 // test/specs/expect-instance.ts covers those of the catalogue that only a search can find.
 
 import { expect, test } from "vitest";
+import { listEmptyGoals } from "../../../../checker/check/lint/empty-goals.ts";
 import { listOrderWarnings } from "../../../../checker/check/lint/iteration-order.ts";
-import { listSpecWarnings } from "../../../../checker/check/lint/spec-warnings.ts";
+import { findSpecMistakes } from "../../../../checker/check/lint/spec-mistakes.ts";
 import { check, instance } from "../../../../checker/index.ts";
 import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { findInstanceModule } from "../../../../checker/source/spec-location.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import { blocks } from "../../../docs/pages.ts";
@@ -20,9 +22,12 @@ test("no instance of the catalogue gets a warning", async () => {
     .filter(({ mutant }) => mutant === undefined);
   // As in the command, the search for equal rows uses the engine that a check has loaded.
   await check(instances[0], { states: 1 });
-  for (const one of instances)
-    for (const line of listSpecWarnings(findInstanceModule(one), one.spec, ".", one))
-      warnings.add(line);
+  for (const one of instances) {
+    const rowSearch = { instance: one, maxStates: 1_000_000 };
+    const { mistakes } = findSpecMistakes(findInstanceModule(one), one.spec, ".", rowSearch);
+    for (const { line } of mistakes) warnings.add(line);
+    for (const line of listEmptyGoals(buildModel(one), ".")) warnings.add(line);
+  }
   expect([...warnings]).toEqual([]);
 });
 

@@ -22,7 +22,7 @@ const createInstance = (guardCalls: { times: number }) =>
           params: { n: Node, to: range(1, MANY), again: range(0, 1) },
           guard: {
             unset: (s) => {
-              guardCalls.times++;
+              guardCalls.times++; // quorate-accept: the test counts the calls
               return s.x === 0;
             },
             byOther: (_, { n }) => n !== first,

@@ -44,7 +44,6 @@ const withGoal = (served: unknown): Design => ({
 
 describe("a proof has the notes of the exact search", () => {
   test.for<[string, Design]>([
-    ["checks nothing", withGoal(eventually((s: Untyped) => !s.done))],
     [
       "premise never held",
       withGoal(

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { isDeepStrictEqual } from "node:util";
 import { produce } from "immer";
 import { describe, expect, test } from "vitest";
-import { check, resultWarnings } from "../../../../checker/index.ts";
+import { check } from "../../../../checker/index.ts";
 import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
@@ -89,8 +89,9 @@ const findConfusedList = async (code: string, orders: number[], role = "effect")
     { deadlockAllowed: "it takes one step" },
   );
   const { verdict, message } = await check(subject, { engine: "reference" });
-  expect(verdict, message).toBe("verified");
-  return getConfusedRows(subject.spec).get("work");
+  const list = getConfusedRows(subject.spec).get("work");
+  expect(verdict, message).toBe(list === undefined ? "verified" : "error");
+  return list;
 };
 
 describe("an effect that takes equal rows for one is reported, and only if rows are equal", () => {
@@ -192,10 +193,10 @@ test.for([
   ["compiled", 400],
   ["reference", 3_000],
   ["compiled", 3_000],
-] as const)("the %s engine warns of equal rows in one of %i steps", async ([engine, times]) => {
+] as const)("the %s engine reports equal rows in one of %i steps", async ([engine, times]) => {
   const result = await check(instance(rarelyEqual, { times, rareTime: times - 17 }), { engine });
-  expect([result.verdict, ...resultWarnings(result)]).toEqual([
-    "verified",
+  expect([result.verdict, ...(result.mistakes ?? [])]).toEqual([
+    "error",
     expect.stringMatching(/row-audit\.test\.ts:\d+: work takes two equal rows of queue for one/),
   ]);
 });
@@ -235,7 +236,7 @@ test.for([
   "equal rows that move to another list are reported only if confused: %s",
   async ([code, list]) => {
     const subject = drainQueue(code);
-    expect((await check(subject)).verdict).toBe("verified");
+    expect((await check(subject)).verdict).toBe(list ? "error" : "verified");
     expect(getConfusedRows(subject.spec).get("work")).toBe(list);
   },
 );

@@ -6,7 +6,7 @@ const HELPER_LINE = 6;
 const CASE_LINE = 25;
 
 /** `members` are added to a spec or a program, and `helpers` come above it. */
-const examine = (members: string, helpers = "", declare = "spec") =>
+const examineCase = (members: string, helpers = "", declare = "spec") =>
   examineSource(`import { database, equal, forEach, ids, implies, instance, leadsTo, listOf, mapOf, oneOf, optional,
   alwaysReachable, eventually, eventuallyAlways, infinitelyOften,
   partialMapOf, program, range, record, refinement, setOf, spec, tuple, union, unordered, variants, when } from "quorate";
@@ -32,7 +32,9 @@ ${declare}({
   },
   init: {}, actions: {},
   ${members}
-});`).warnings;
+});`);
+
+const examine = (...args: Parameters<typeof examineCase>) => examineCase(...args).warnings;
 
 type Case = readonly [code: string, warning: string | undefined, helpers?: string];
 
@@ -297,9 +299,29 @@ spec({ name: "mixed", state: { net }, init: {}, actions: {}, invariants: { holds
   );
 });
 
-test("a helper that is nested too deeply to be examined gets a line", () => {
+test("a helper that is nested too deeply to be examined is reported, and is no mistake", () => {
   const chain = Array.from({ length: 60 }, (_, i) => `f${i} = (s) => f${i + 1}(s)`);
-  expect(examine("invariants: { holds: f0 },", `const ${chain.join()};`)).toEqual([
-    expect.stringContaining("only part of this spec was examined"),
-  ]);
+  expect(examineCase("invariants: { holds: f0 },", `const ${chain.join()};`)).toMatchObject({
+    warnings: [],
+    isPartial: true,
+  });
 });
+
+test.for([
+  ["s.last !== s.best", true],
+  ["s.order !== CANCELLED", true],
+  ["s.owner !== undefined", true],
+  ['s.status !== "canceled"', true],
+  ["!s.owner", true],
+  ["imported.push(1)", true],
+  ["'a' in s.files", true],
+  ["Object.keys(s.files).length < 2", true],
+  ["Object.entries(s.files).some(([, row]) => row !== null)", false],
+  ["s.rows.some((a) => s.rows.some((b) => a !== b && a.order === b.order))", false],
+  ["{ if (s.count > 0) library.goto('done'); return true; }", false],
+] as const)("the source alone shows that %s is wrong: %s", ([code, isCertain]) =>
+  expect(examineCase(`invariants: { holds: (s) => ${code} },`)).toMatchObject({
+    warnings: [expect.anything()],
+    isCertain,
+  }),
+);

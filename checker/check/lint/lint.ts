@@ -1,0 +1,53 @@
+// Looks for reasons why a search was not about the design that the author meant. This is the main
+// file of lint/.
+//
+// A mistake, such as a write that never reaches the state, keeps a check from passing. Code that may
+// well be right, such as a loop that depends on the order of a set, only gets a warning. The comment
+// `// quorate-accept` on its line excuses either.
+//
+// spec-mistakes.ts examines the spec's code, and empty-goals.ts its liveness properties.
+import { listOldBuildWarnings } from "../../loader/build-assumptions.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { getWorkingDirectory } from "../../platform/files.ts";
+import { removeAcceptedWarnings } from "../../source/accepted-warnings.ts";
+import { findInstanceModule, locateSpec } from "../../source/spec-location.ts";
+import type { Evidence, LintFindings } from "../evidence.ts";
+import { inspectImports } from "../node-features.ts";
+import { skipCheck } from "../skipped-checks.ts";
+import { listEmptyGoals } from "./empty-goals.ts";
+import type { LocatedMistake } from "./observations.ts";
+import { findSpecMistakes } from "./spec-mistakes.ts";
+
+/** The search for equal rows should not take much longer than the check itself. */
+const MAX_ROW_STATES = 100_000;
+const MAX_ROW_STATES_AFTER_FULL_SEARCH = 1_000_000;
+
+const PARTLY_READ = skipCheck(
+  "source",
+  "the search for mistakes in some of the spec's helpers, because they make too many nested calls",
+);
+
+/** It runs after the search, because it also reports what the audits of the search have seen. */
+export const lintInstance = async (model: Model, evidence: Evidence): Promise<LintFindings> => {
+  const { instance } = model;
+  const cwd = getWorkingDirectory();
+  const module = findInstanceModule(instance);
+  const oldBuilds = module === undefined ? [] : await inspectImports(module, cwd);
+  const maxStates = evidence.isExhaustive ? MAX_ROW_STATES_AFTER_FULL_SEARCH : MAX_ROW_STATES;
+  const inCode = findSpecMistakes(module, instance.spec, cwd, { instance, maxStates });
+  const found: LocatedMistake[] = [
+    ...inCode.mistakes,
+    ...listEmptyGoals(model, cwd).map((line) => ({ line })),
+    ...listOldBuildWarnings(oldBuilds).map((text) => ({
+      line: `${locateSpec(instance, cwd)}: ${text}`,
+    })),
+  ];
+  const lines = found.map(({ line }) => line);
+  const unaccepted = new Set(removeAcceptedWarnings(lines, cwd));
+  const left = found.filter(({ line }) => unaccepted.has(line));
+  return {
+    mistakes: left.filter(({ mayBeRight }) => !mayBeRight).map(({ line }) => line),
+    warnings: left.filter(({ mayBeRight }) => mayBeRight).map(({ line }) => line),
+    ...(inCode.isPartial && PARTLY_READ),
+  };
+};

@@ -1,0 +1,149 @@
+// Finds code in a spec that runs without an error, but does not do what it says.
+//
+// It makes one pass over the code of the spec, including what that imports from the project
+// (modules.ts), and adds what the audits of the search have seen. Take
+//
+//   const isGone = (file) => file === undefined;
+//   invariants: { kept: (s) => !isGone(s.files[name]) }
+//
+// visit-spec.ts calls `kept` with a value that stands for the state (values.ts). interpreter.ts
+// follows it through `s.files[name]` into `isGone`, and notes that an optional is compared with
+// `undefined` (observations.ts). The rules in comparisons.ts, misspellings.ts, key-listings.ts
+// and lost-writes.ts then judge what it has noted.
+
+import type { CallExpression } from "@babel/types";
+import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { readModuleSources, type SourceText } from "../../loader/source-text.ts";
+import { getParsedText } from "../../loader/syntax/nodes.ts";
+import { memoizeByObject } from "../../model/schema/memoize.ts";
+import type { Schema, Untyped } from "../../model/schema/schema.ts";
+import { removeAcceptedWarnings } from "../../source/accepted-warnings.ts";
+import { findSpecCall } from "../../source/definitions.ts";
+import { shortenPath } from "../../source/error-location.ts";
+import {
+  findMixedIdComparisons,
+  findOwnObjectComparisons,
+  findPartComparisons,
+  findRowComparisons,
+  findTruthTestsOfIds,
+  findWrongMissingValues,
+} from "./comparisons.ts";
+import { hasConfusedRows, listConfusedRows } from "./confused-rows.ts";
+import { hasEqualRows } from "./equal-rows.ts";
+import { Interpreter } from "./interpreter.ts";
+import { listOrderWarnings } from "./iteration-order.ts";
+import { findKeyTests, listAuditedKeyListings } from "./key-listings.ts";
+import { findJumpsWithoutReturn, findLostWrites } from "./lost-writes.ts";
+import { findMisspellings, type SpecSource } from "./misspellings.ts";
+import { findSharedQueues, listBroadClears } from "./networks.ts";
+import type { LocatedMistake, Mistake } from "./observations.ts";
+import { visitSpec } from "./visit-spec.ts";
+
+export interface SpecMistakes {
+  readonly mistakes: readonly LocatedMistake[];
+  /** Whether the spec's helpers make too many nested calls to follow them all. */
+  readonly isPartial: boolean;
+}
+
+/** The states in which to look for equal rows. */
+interface RowSearch {
+  readonly instance: Instance<AnySpec>;
+  readonly maxStates: number;
+}
+
+/**
+ * Also examines the specs that this one refines. With `rowSearch`, the states of an instance decide
+ * whether a comparison of rows is a mistake.
+ */
+export const findSpecMistakes = (
+  module: string | undefined,
+  spec: AnySpec,
+  cwd: string,
+  rowSearch?: RowSearch,
+): SpecMistakes => {
+  const sources = module === undefined ? [] : readModuleSources(module);
+  const candidates = sources.filter(({ text }) => /\b(spec|program)\s*[(<]/.test(text));
+  const mistakes: LocatedMistake[] = [];
+  let isPartial = false;
+  for (const one of listSpecs(spec)) {
+    const call = findSpecCall(candidates, one);
+    const own = sources.find(({ path }) => path === call?.path);
+    const reading = call && own ? readSpec(one, own, call.node, sources) : undefined;
+    isPartial ||= reading?.isPartial === true;
+    const instance =
+      one === spec ? rowSearch?.instance : listRefined(spec).find((of) => of.spec === one);
+    const canBeEqual = memoizeByObject((rows: Schema) => ({
+      answer: rowSearch && instance && hasEqualRows(instance, rows, rowSearch.maxStates),
+    }));
+    const kept: Mistake[] = [];
+    for (const mistake of reading?.mistakes ?? []) {
+      const { path, node, text, needsEqualRowsIn: rows } = mistake;
+      const line = `${shortenPath(path, cwd)}:${node.loc!.start.line}: ${text}`;
+      // An accepted comparison is not worth a search.
+      const needsSearch = rows !== undefined && removeAcceptedWarnings([line], cwd).length > 0;
+      const areEqual = needsSearch ? canBeEqual(rows).answer : undefined;
+      if (areEqual === false) continue;
+      kept.push(mistake);
+      const isSeen = areEqual === true || hasConfusedRows(one, mistake);
+      mistakes.push({ line, mayBeRight: mistake.mayBeRight === true && !isSeen });
+    }
+    for (const line of listConfusedRows(module, one, kept, cwd)) mistakes.push({ line });
+  }
+  const known = mistakes.map(({ line }) => line);
+  for (const one of listSpecs(spec)) {
+    const doubts = [...listAuditedKeyListings(one, known, cwd), ...listOrderWarnings(one, cwd)];
+    mistakes.push(...doubts.map((line) => ({ line, mayBeRight: true })));
+    mistakes.push(...listBroadClears(one, cwd));
+  }
+  return { mistakes: removeRepeated(mistakes), isPartial };
+};
+
+/** A helper is seen once for each call, and is wrong if one of them is. */
+const removeRepeated = (mistakes: readonly LocatedMistake[]): LocatedMistake[] => {
+  const byLine = new Map<string, LocatedMistake>();
+  for (const mistake of mistakes)
+    if (!byLine.has(mistake.line) || !mistake.mayBeRight) byLine.set(mistake.line, mistake);
+  return [...byLine.values()];
+};
+
+const listRefined = (spec: AnySpec): Instance<AnySpec>[] =>
+  Object.values<Untyped>(spec.refines ?? {}).flatMap((one) => (one?.of?.spec ? one.of : []));
+
+const listSpecs = (spec: AnySpec): AnySpec[] => [spec, ...listRefined(spec).map((of) => of.spec)];
+
+/** Returns the mistakes by file and position, starting with the spec's own file. */
+const readSpec = (
+  spec: AnySpec,
+  own: SourceText,
+  call: CallExpression,
+  sources: readonly SourceText[],
+) => {
+  const interpreter = new Interpreter();
+  visitSpec(interpreter, interpreter.evaluateAt(own, call.arguments[0]), spec);
+  const { seen, modules } = interpreter;
+  const others = sources.filter(({ path }) => !modules.sources.some((used) => used.path === path));
+  const files = [...modules.sources, ...others];
+  const source: SpecSource = {
+    call,
+    programs: modules.programs,
+    otherTexts: others.map(({ text }) => text),
+  };
+  const found: Mistake[] = [
+    ...findSharedQueues(spec, files, call),
+    ...findRowComparisons(seen),
+    ...findPartComparisons(seen),
+    ...findOwnObjectComparisons(seen, spec),
+    ...findWrongMissingValues(seen),
+    ...findMixedIdComparisons(seen),
+    ...findKeyTests(seen),
+    ...findTruthTestsOfIds(seen),
+    ...findMisspellings(seen, source),
+    ...findLostWrites(seen),
+    ...findJumpsWithoutReturn(seen),
+  ];
+  found.sort((a, b) => a.node.start! - b.node.start!);
+  const mistakes = files.flatMap(({ path, text }) =>
+    found.filter(({ node }) => getParsedText(node) === text).map((one) => ({ ...one, path })),
+  );
+  return { mistakes, isPartial: interpreter.hasSkippedCalls };
+};
