@@ -80,6 +80,9 @@ const chooseFormat = ({ source }: RecordedRun): string => {
   return "steps" in source || source.swarm !== undefined ? "2" : "1";
 };
 
+/** Whether the run comes from a code of an earlier version than new runs get. */
+export const hasEarlierFormat = (run: RecordedRun): boolean => chooseFormat(run) !== FORMATS.at(-1);
+
 const MAX_DECODED_BYTES = 2 ** 26;
 
 export const encodeRun = (run: RecordedRun): string =>

@@ -15,7 +15,7 @@ import {
   PlanRunner,
   RUNS_PER_CYCLE,
 } from "./plan-runner.ts";
-import { encodeRun, type RecordedRun } from "./replay-code.ts";
+import { encodeRun, hasEarlierFormat, type RecordedRun } from "./replay-code.ts";
 import { addCounts, createCounts, type RunCounts } from "./run-counts.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
@@ -24,6 +24,8 @@ type Conclusion = Pick<PlanResult, "verdict" | "because" | "failed">;
 const NO_FREEZES = "progress while a link or a disk stays broken (add `freezes: true` to the plan)";
 const NO_CHECKPOINT =
   "checkpoints, because no run wrote one (a lower core.slack in the plan makes them earlier)";
+const EARLIER_RUN =
+  "the run that an earlier release printed this code for, if the plan or the protocol has changed since (replay it with that release)";
 
 /**
  * Compares an implementation with its spec in random runs with faults. The same options give the
@@ -118,6 +120,7 @@ const listOmissions = (runner: PlanRunner, { runs, effects }: RunCounts): string
   // A node discards the start of its log once it has written a checkpoint.
   const omissions = effects.has("append") && !effects.has("discard") ? [NO_CHECKPOINT] : [];
   if (runner.plan.freezes === false) omissions.push(NO_FREEZES);
+  if (hasEarlierFormat(runner.describe(0))) omissions.push(EARLIER_RUN);
   const length = Math.min(runner.setupNames.length + RUNS_PER_CYCLE, runner.maxRuns);
   const planned = Array.from({ length }, (_, index) => `"${runner.describe(index).setup}"`);
   const missed = [...new Set(planned)].filter((name) => planned.indexOf(name) >= runs);

@@ -1,7 +1,8 @@
 // The probabilities and weights of the random decisions in freezes.ts and lasting-faults.ts.
 //
 // A replay code holds a seed, from which these decisions are drawn again. So a change to a number
-// here, or to the order of the draws, changes the run of every stored code that has freezes.
+// here, or to the order of the draws, changes the run of every stored code that has freezes,
+// even under an unchanged plan. It needs a new version of the code.
 
 export const FREEZE_ODDS = {
   // A storm.

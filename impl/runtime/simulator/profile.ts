@@ -26,8 +26,8 @@ export interface RunProfile {
 }
 
 /**
- * Whether a run's replay code has at least this version. A built-in plan asks before it draws
- * anything that an earlier release did not, so that released codes keep their runs.
+ * Whether a run's replay code has at least this version. A plan can ask before it draws something
+ * new, so that its older codes keep their runs.
  */
 export const isSinceVersion = (profile: RunProfile | undefined, version: number): boolean =>
   (profile?.version ?? 0) >= version;

@@ -33,6 +33,19 @@ test("a pass counts the lasting faults of each kind", async () => {
     expect(planText(result)).toMatch(new RegExp(`survived .*${kind} \\d`));
 });
 
+// The run with seed 0, as release 0.12.0 took it.
+const FORMAT_7 =
+  "7.FcsxCsAgEETRu0y9RSBFYG8jcQKCqOxqioh3D7b_8SecfTQoWg6pQFBqpENPgddhN6ETTkboIeg100LZtdug4KV5qgV6CR4jv_1uWusH";
+
+test("a stored code of format 7 keeps its storms and freezes", async () => {
+  const { steps, survived, notChecked } = await runPlan(createPlan(), { replay: FORMAT_7 });
+  expect({ steps, survived }).toEqual({
+    steps: 127,
+    survived: { brokenLink: 3, stalledDisk: 1, oneWayLink: 2, deadNode: 2 },
+  });
+  expect(notChecked ?? "").not.toContain("an earlier release");
+});
+
 test("a fault stays off if its rate is 0, or if the plan excludes it", async () => {
   const lastingFaults = { except: { stalledDisk: "it has no disk" } };
   const { survived } = await check({ faults: { partitions: 0 }, lastingFaults });

@@ -97,6 +97,12 @@ test.each([
   expect(await runPlan(right, { replay: code })).toMatchObject({ steps, faults: { replay } });
 });
 
+test("a code of an earlier format that finds nothing says that the plan may have changed", async () => {
+  expect(planText(await runPlan(right, { replay: SWARM_FORMAT_2 }))).toMatch(
+    /not checked .*an earlier\s+release/s,
+  );
+});
+
 test("the code of a new swarm run has format 7, and shrinking keeps its failure", async () => {
   const codes: (string | undefined)[] = [];
   const onProgress = ({ failed }: PlanProgress) => codes.push(failed?.replay);

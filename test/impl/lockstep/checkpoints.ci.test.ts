@@ -26,7 +26,7 @@ test.each(Object.keys(conformancePlans))("the plan of %s compares checkpoints", 
   expect(failure?.what).toMatch(/^A checkpoint of \w+ does not restore its state: \S+/);
 });
 
-test("the run of a released replay code compares no checkpoints", async () => {
+test("the run of a replay code of format 6 compares no checkpoints", async () => {
   const [setup] = await buildSetups("paxos");
   expect(runSetup(withEmptyCheckpoints(setup), { seed: 0, version: 6 }).failure).toBeUndefined();
 });

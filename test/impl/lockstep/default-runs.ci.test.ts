@@ -33,7 +33,7 @@ const withShortWait = (plan: ConformancePlan, name: string): ConformancePlan => 
 test.each(Object.entries(profileBugs))(
   "a default run fails if %s",
   async (_, { plan, knownSeed, report }) => {
-    const runner = new PlanRunner({ ...plan, freezes: true }, {});
+    const runner = new PlanRunner(plan, {});
     const runs = Array.from({ length: runner.maxRuns }, (_, index) => runner.describe(index));
     for (const run of [...runs.slice(knownSeed), ...runs.slice(0, knownSeed)]) {
       // A replay is not shrunk.
@@ -49,37 +49,9 @@ test.each([
   ["a store tells no other store the outcome", 2, /could decide it\. Nodes that are down: a\./],
 ])("the outages of a plan without freezes notice if %s", async (bug, seed, report) => {
   const { plan } = profileBugs[bug];
-  const run = new PlanRunner(plan, {}).describe(seed);
+  const run = new PlanRunner({ ...plan, freezes: false }, {}).describe(seed);
   const result = await runPlan(withShortWait(plan, run.setup), { replay: encodeRun(run) });
   expect(planText(result)).toMatch(report);
-});
-
-// These setups now have a `tolerance`. The numbers of steps are those of release 0.5.0. Raft's
-// is that of 0.6.0 and leader-follower's of 0.7.0, for runs that later corrections do not affect.
-test.each([
-  ["raft", "membership changes", 1203],
-  ["quorum-store", "independent quorums", 1934],
-  ["sloppy-quorum", "sloppy", 657],
-  ["gossip", "rumours and anti-entropy", 793],
-  ["leader-follower", "supervised", 5264],
-  ["database", "real client, snapshot", 3816],
-])('a replay code of format 4 keeps its run of %s, "%s"', async (name, setup, steps) => {
-  const seed = { raft: 1, "leader-follower": 0 }[name] ?? 3;
-  const replay = encodeRun({ setup, nodes: 3, source: { seed, profile: seed } });
-  const plan = withShortWait(await conformancePlans[name](), setup);
-  expect(await runPlan(plan, { replay })).toMatchObject({ verdict: "conforms", steps });
-});
-
-// Run 4 of Raft's plan.
-const FORMAT_7_WITH_FREEZES =
-  "7.JctBCoAwDATAv-w5NwUhvxG7hYI0JWk9WPy7iOdhJoJ9NChiNPpVggmCaokBXQRhww9CJ5pbLiehq6DbSd_rB90HBRc9ilXoJshO3l__KcgEXZ_nBQ";
-
-test("a stored code of format 7 keeps its freezes", async () => {
-  const { plan } = profileBugs["a failed transfer of leadership is never abandoned"];
-  const result = await runPlan(withShortWait(plan, "supervised"), {
-    replay: FORMAT_7_WITH_FREEZES,
-  });
-  expect(result).toMatchObject({ steps: 1391, failed: { size: { steps: 5826 } } });
 });
 
 test("the clients of Raft leave a removed member that turns their requests away", () => {

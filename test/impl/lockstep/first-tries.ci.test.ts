@@ -130,27 +130,27 @@ test.each([
   [
     "raft",
     "the writes that an expired transfer held share a bundle",
-    "6.RcpBCoMwEAXQq8hfZxEpKJ3b1OYLAc2EmaQUgncvXbl9vAFn6xWCPX-ZppPnRnMEFE10yCPAtdubkAEnE2SNMc7PgGq654M3ND1or_K_zToDPjTPWiDLdf0A",
+    "7.NcpBCoMwEAXQq5S_nkXEhXRuo-YLAc3ITFIK4t2li67fuxBs_YRiK1_m18FjoQcE1TIDOgrCuq-EXjjdtrITOqWUhreg2U6f60-bdwo-9ChWoZMgyPyv9_0A",
   ],
   [
     "paxos",
     "a request joins a ballot that has lost a race",
-    "6.RcoxCsMwEETRq4ipVYgEglGbkwh7HATSrtiV0xjfPYQUaf_7J5zzGMhYtQ_OKq8wTId6aR52taDCIKUTEaIbHfke4XrYSuQTTm7Iyy2ltEQM0702_sPURivyfacdjHjTvKogPyKqP0vrP7muDw",
+    "7.NcsxCsMwEATAr4itVZikiFGblwh7HQTSnbiT0hj_PaRwPcwJ55gdCZu2zlHkE7ppV8_Vw6EWVBgkNyJCdKcjPSNcp21EOtFNj1KJtD6WZVkjhlZalr8Om4z40ryoIL0iir9zbbc4ud_xun4",
   ],
   [
     "deadlock-detection",
     "a whole burst waits for the lock of a client that has stopped",
-    "6.RYzNCsIwEAZfpXznHCr-IPs2wXyVwJqE3USR0ncv4qHHYYZZ4eyjQRBVp8QlDu2Ts_dcno6AUhMdcg3wOuxByAonE-R-mufzJcA_0V4HGpvGr0O6DQY0q0tWHr5XpcXyO_2LN81zLZDbtu0",
+    "7.RcvBCsIwEEXRXylvnUVFRZm_CeZVAmMSZhJFSv-9iIjre-4KZx8Ngqg6JS5xaJ-cvedydwSUmuiQc4DXYTdCVvgr2gNyPczz8RRgbBrfDuk2GNCsLln5770qLZbP-xVPmudaIJcAJ9OPbtsO",
   ],
   [
     "primary-backup",
     "the backup forgets a result before the primary has sent it",
-    "6.RYxBCoMwFAWvIm-dhbTQyt_2JEGfbSAm9v9EEfHupbhwOcwwO4ylzhCMym9lKs0SuDb9x6c3DQ4pDzTI3cFy1Z6QHUYOkO7Wts_OwVav04XKOfrNIEUrHWbNY4i8fMmR6tP_dBYL1UJOkIdDsJeP02mO4wc",
+    "7.RcvBCoMwEEXRX5G3zkLahTLbfknQpw3ExM4kShH_vZQiXZ97DxhLXSGYlK_KVJotcG-Gp08zDQ4pjzTI3cFy1YGQA7Z7XSD9rW273kG5Rv82SNFKh1XzFCL_XnKk-vR9f8VGtZATpHMI9vBxucTI8RrP8wM",
   ],
   [
     "two-phase-commit",
     "an aborted attempt and its retry both count towards the limit",
-    "6.RczLCsIwFIThVymzzqJeEMnWJwlmrIHcOCdRSum7i2TR5fAN_wZl6xUWVag90U-5tHfIi5mEWro8OSWX3UJRGOTiqbAXg2GwG5T0sPfrPJ9PBvp1ko4prNGtCtuk06BKeYXIw1uJFJf_pfH4UDSUDHszCPpwMQ3Z9x8",
+    "7.RYxLCgMhEAWvIm_tYvKBBLc5icTORNBWujUhDHP3GIYh21evaoFS6xUOVUh7pmC4tGfk2ZoxlC53Mtmzn0kUFlwCKdzJYmNwC_TtJcNdz9N0PFgI1eQ_49Skkx3d8oiJ_ryVROL5526P10jHwnAXi6g3n_JOlCjs4rp-AQ",
   ],
 ])("%s passes a run in which %s", async (name, _, replay) => {
   const { failed, counts } = await new PlanRunner(await conformancePlans[name](), { replay }).take(

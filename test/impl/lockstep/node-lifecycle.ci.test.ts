@@ -55,7 +55,7 @@ const expectReplayableDivergence = (setup: ConformanceSetup, field: string): voi
 
 /** Takes the runs of a default check, beginning with one that is known to fail. */
 const findDefaultDivergence = async (plan: ConformancePlan, knownIndex: number) => {
-  const runner = new PlanRunner({ ...plan, freezes: true }, {});
+  const runner = new PlanRunner(plan, {});
   for (let i = 0; i < runner.maxRuns; i++) {
     const recorded = runner.describe((knownIndex + i) % runner.maxRuns);
     const run = await runSetupAsync(skipAudits(runner.getSetup(recorded)), recorded.source);

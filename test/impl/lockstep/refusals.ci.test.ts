@@ -29,13 +29,3 @@ test.each(Object.entries(KNOWN_RUNS))(
     expect.fail("All default runs conform.");
   },
 );
-
-// Run 4 of Zab's plan.
-const FORMAT_7 =
-  "7.HcoxCoAwDAXQu_w5m4KQ24j9QkGakrRdSu8uur3hTQRbr1BEr_SRgwmCYokB3QRh3S9CJ4JM0F1Q3e788Hezh36WbzTvFAx6ZCvQY60X";
-
-test("a stored code of format 7 keeps its run", async () => {
-  trustEveryRefusal();
-  const result = await runPlan(await conformancePlans.zab(), { replay: FORMAT_7 });
-  expect(result).toMatchObject({ verdict: "diverges", steps: 587 });
-});

@@ -74,7 +74,7 @@ const classifyDivergence = ({ outcome, failure }: SetupRun): string | undefined 
 
 /**
  * Searches for a run in which a bug diverges. The runs are those of the correct plan, because a
- * plan with a bug has no freezes, and may lack the setups that cannot reach its bug.
+ * plan with a bug may lack the setups that cannot reach its bug.
  */
 const searchRecord = async (
   { plan, bugs }: LockstepCase,
@@ -240,35 +240,6 @@ test("the records' README lists exactly the bugs that the default runs miss", ()
       .map(([bug]) => [name, bug]),
   );
   expect(listed).toEqual(missed);
-});
-
-// Users may have stored codes of these formats. The numbers of steps are those of release 0.8.0.
-test.each([
-  {
-    format: 1,
-    name: "paxos",
-    bug: "a learn request is answered from promises that predate it",
-    steps: 790,
-    code: "1.BcFBCsAgDATAr8ieeyj0lt-IbkuhJsHoSfx7ZxaCYzoExZpzvPok7-YW-Yt0W0-mTJobcUCtMiDXgbDZCyELQVbIufcP",
-  },
-  {
-    format: 2,
-    name: "multi-paxos",
-    bug: "a new leader ignores the reported votes",
-    steps: 379,
-    code: "2.q1YqTi0pLVCyUirISczMU9JRystPSS1WsjLWUSrOLy1KTlWyqlYqTk1NgQiVJxblKlkZ19YCAA",
-  },
-  {
-    format: 3,
-    name: "hash-partitioning",
-    bug: "a duplicated transfer revives a deleted key",
-    steps: 185,
-    code: "3.JcY7DoAgEAXAq5hXY0Hs9jZEXqLxA9kFDSHc3cKppsNYaobAtqRlPveHcTrYDA53ijTI4mCp6kpIh5ER4r2DvUGvv8p8hmaQopVjfA",
-  },
-])("a replay code of format $format still finds its bug", async ({ name, bug, steps, code }) => {
-  const { bugs } = Object.fromEntries(lockstepCases)[name];
-  const { outcome, statistics } = await replay(bugs[bug], decodeRun(code));
-  expect([outcome.verdict, statistics.events]).toEqual(["diverges", steps]);
 });
 
 test("only the compare function of Raft's mapping detects a wrong result of a read", () => {

@@ -91,7 +91,17 @@ test.each(supervisedCases)(
 );
 
 test("a supervised run has the same effects when its list of steps is replayed without time", () => {
-  const setup = skipAudits(zabCase.plan.setups.supervised(3));
+  const supervised = skipAudits(zabCase.plan.setups.supervised(3));
+  // A list of steps leaves out the next request of a client that was refused. With this profile,
+  // no replica is nearly full, so none refuses.
+  const profile = {
+    keys: undefined,
+    listKeys: (keys: readonly string[]) => keys,
+    isInBurst: () => false,
+    drawLimits: () => ({}),
+    isCalm: true,
+  };
+  const setup = { ...supervised, simulation: () => supervised.simulation(undefined, profile) };
   const record = (source: Parameters<typeof runSetup>[1]) => {
     const recorder = new ScheduleRecorder();
     const effects: unknown[] = [];

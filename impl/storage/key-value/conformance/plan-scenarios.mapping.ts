@@ -17,7 +17,7 @@ import type { NodeId } from "../../../runtime/core.ts";
 import { SESSION_PREFIX } from "../../../runtime/session.ts";
 import type { Call } from "../../../runtime/simulator/calm.ts";
 import type { Faults } from "../../../runtime/simulator/faults.ts";
-import { isSinceVersion, type RunProfile } from "../../../runtime/simulator/profile.ts";
+import type { RunProfile } from "../../../runtime/simulator/profile.ts";
 import { type Chooser, drawOneOf } from "../../../runtime/simulator/tape.ts";
 import {
   drawSupervisorLimits,
@@ -124,15 +124,14 @@ const findLighterLoad = (
   planRate: number | undefined,
 ): { settlesAtRate: number } | { fallbackRate: number } | undefined => {
   if (hasSlowTransfers(config)) return { settlesAtRate: LIGHT_RATE };
-  // Most of these runs do settle at the plan's rate, and their replay codes depend on it.
+  // Most of these runs do settle at the plan's rate, so that is tried first.
   if (planRate !== undefined && limits !== undefined && retainsFewEntries(limits))
     return { fallbackRate: LIGHT_RATE };
   return undefined;
 };
 
 /** With short timeouts, one lost heartbeat rightly starts an election. */
-const toleratesLoss = ({ config, profile }: Scenario): boolean =>
-  isSinceVersion(profile, 7) &&
+const toleratesLoss = ({ config }: Scenario): boolean =>
   !("election" in config && config.election === SHORT_TIMEOUTS.election);
 
 const STEADY_LOAD = { clients: 4 };
@@ -210,8 +209,7 @@ export const simulateScenario = <W extends Schema, S>(
     },
   };
   if (limits === undefined) return run;
-  const { profile } = scenario;
-  const isNearlyFull = scenario.isNearlyFull && isSinceVersion(profile, 7) && !profile?.isCalm;
+  const isNearlyFull = scenario.isNearlyFull && !scenario.profile?.isCalm;
   return superviseSimulation(run, protocol, { ...limits, ...(isNearlyFull && NEARLY_FULL) });
 };
 

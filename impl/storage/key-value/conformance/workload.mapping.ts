@@ -17,7 +17,7 @@ export const drawCommand = (draw: Chooser, count: number, profile?: RunProfile):
   const [key, value, now] = [drawOneOf(draw, keys), drawOneOf(draw, VALUES), count];
   const put = { type: "put", key, value };
   if (profile?.isInBurst()) return put;
-  const page = profile && {
+  const page = {
     prefix: drawOneOf(draw, ["", "y"]),
     after: drawOneOf(draw, ["", key]),
     most: drawOneOf(draw, [100, 2]),
@@ -36,7 +36,7 @@ export const drawCommand = (draw: Chooser, count: number, profile?: RunProfile):
     { type: "delete", key },
     { type: "cas", key, expected: null, value },
     { type: "cas", key, expected: value, value: drawOneOf(draw, [null, ...VALUES]) },
-    { type: "list", prefix: "", after: "", most: 100, ...page, now },
+    { type: "list", ...page, now },
     { type: "run", calls, whole: true, watched: [], now },
     { type: "read", calls: [["MGET", ...KEYS]], whole: false, now },
     { type: "watch", prefix: "" },
