@@ -1,7 +1,14 @@
 // Plain data means primitives, arrays, and objects without a class. A core's state must be plain
 // data, so that states can be compared, frozen and printed.
 
-export { undraft } from "./draft.ts";
+import { current, isDraft } from "immer";
+
+/**
+ * In the checker and the simulator, a step edits a draft of Immer, so that the earlier state stays
+ * intact. A draft must not outlive its step, so this returns its current value.
+ */
+export const undraft = <T>(value: T): T =>
+  isDraft(value) ? (current(value as object) as T) : value;
 
 /**
  * Returns a text that is the same for two values exactly when they are equal, regardless of the

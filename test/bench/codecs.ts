@@ -1,7 +1,5 @@
-// Compares our MessagePack and CRC-32C with the libraries that do the same jobs, on what a Raft node sends and stores.
+// Compares our MessagePack with the library that does the same job, on what a Raft node sends and stores.
 import { Decoder, Encoder } from "@msgpack/msgpack";
-import crcLibrary from "crc-32/crc32c.js";
-import { crc32c, toDataView } from "../../impl/runtime/crc32c.ts";
 import { pack, unpack } from "../../impl/runtime/msgpack.ts";
 import { formatTable } from "./table.ts";
 
@@ -57,10 +55,6 @@ export const benchCodecs = (): string => {
   const rows = Object.entries(samples).map(([name, value]) => {
     const bytes = Buffer.from(pack(value, MAX_DEPTH));
     const { length } = bytes;
-    // A frame is a range of a larger buffer, and the library needs a view of that range.
-    const chunk = new Uint8Array(length + 8);
-    chunk.set(bytes, 8);
-    const view = toDataView(chunk);
     return [
       name,
       String(length),
@@ -74,15 +68,7 @@ export const benchCodecs = (): string => {
         () => unpack(bytes, MAX_DEPTH),
         length,
       ),
-      cpuRatio(
-        () => crcLibrary.buf(chunk.subarray(8, 8 + length)),
-        () => crc32c(view, 8, 8 + length),
-        length,
-      ),
     ];
   });
-  return formatTable([
-    ["library's CPU time / ours", "bytes", "encode", "decode", "CRC-32C"],
-    ...rows,
-  ]);
+  return formatTable([["library's CPU time / ours", "bytes", "encode", "decode"], ...rows]);
 };

@@ -3,7 +3,7 @@
 
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { undraft } from "../../runtime/draft.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import type { RuntimeTypes } from "../create-core.ts";
 import type { Protocol } from "../protocol.ts";
 import type { AnyHandlers, Runner } from "../runner.ts";

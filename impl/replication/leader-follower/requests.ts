@@ -11,7 +11,7 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { deepCopy } from "../../kit/values.ts";
-import { undraft } from "../../runtime/draft.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import type { LeaderFollowerNode, LeaderFollowerState } from "./schema.ts";
 
 const forwarder = createForwarder<LeaderFollowerNode, PendingRequest>({

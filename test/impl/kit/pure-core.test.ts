@@ -6,7 +6,7 @@ import { createPureCore } from "../../../impl/kit/create-core.ts";
 import { protocol } from "../../../impl/kit/protocol.ts";
 import { runIsolatedRead } from "../../../impl/kit/reads/isolated-read.ts";
 import { schema } from "../../../impl/kit/schema.ts";
-import { undraft } from "../../../impl/runtime/draft.ts";
+import { undraft } from "../../../impl/runtime/plain-data.ts";
 
 const fields = schema({
   config: {},
