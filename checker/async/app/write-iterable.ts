@@ -28,7 +28,7 @@ export const writeIterable = async (
   const chunks = data as AsyncIterable<string>;
   const encode = (chunk: string) =>
     ArrayBuffer.isView(chunk) ? toBytes(chunk) : Buffer.from(chunk, encoding as BufferEncoding);
-  // The schedules of earlier releases have one step, after the last chunk.
+  // A stored replay line without `:with-file-streams` has one step, after the last chunk.
   if (isStandardStream(target) || !needDetail("file-streams")) {
     const parts: Uint8Array[] = [];
     for await (const chunk of chunks) parts.push(encode(chunk));
