@@ -125,7 +125,7 @@ ${markdownTable(["implementation", "spec", "runs", "seeded bugs caught"], others
 ${notCompared.map((row) => `- ${formatLink(formatRowName(row), row)}\n`).join("")}
 ## Procedures for operators
 
-A procedure can break what a spec assumes, so [one test](../../../test/impl/procedures/procedures.ts) follows the manual's steps while clients write and one node lags. One node or all of them crash after each step, or in the middle of a command, and the step is repeated. In the end, every member must take a write, return all acknowledged writes except those under "may lose", and have no alarm.
+A procedure can break what a spec assumes, so one test (\`test/impl/procedures/procedures.ts\`) follows the manual's steps while clients write and one node lags. One node or all of them crash after each step, or in the middle of a command, and the step is repeated. In the end, every member must take a write, return all acknowledged writes except those under "may lose", and have no alarm.
 
 - **Virtual** runs use the real server on a simulated clock and network. A crash cuts a node off and stops it, but tears no write to its disk. CI runs the first service of each row. \`SEED_FACTOR=12 npm run conformance -- procedures\` runs all, and also starts the procedure over after a crash at each step.
 - **Real** runs use real sockets and disks in one process, and are in the long suite. A node lags by being down, and a crash is an orderly stop.

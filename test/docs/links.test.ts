@@ -33,7 +33,10 @@ test("the package has every page, and the files that they link to", () => {
       .map(([, path]) => posix.join(posix.dirname(page), path)),
   );
   const missing = [...new Set([...allPages, ...targets])].filter((file) => !shipped.has(file));
-  expect(missing, "add these to `files` in package.json").toEqual([]);
+  expect(missing, "add these to `files` in package.json, or name a test without a link").toEqual(
+    [],
+  );
+  expect([...shipped].filter((file) => file.startsWith("test/"))).toEqual([]);
 });
 
 test("the map of the protocols links to every spec, proof and plan", () => {

@@ -16,7 +16,10 @@ for (const { protocol, load } of catalogue) {
   const { instances, mutants } = protocolOf(await load());
   /** The link or the target that shows a result. */
   const formatEvidence = (evidence: string): string => {
-    if (existsSync(join(ROOT, evidence)))
+    const isFile = existsSync(join(ROOT, evidence));
+    // The package has no tests, so a link to one would be broken there.
+    if (isFile && evidence.startsWith("test/")) return `${protocol}: \`${evidence}\``;
+    if (isFile)
       return `${protocol}: [${evidence.split("/").at(-1)}](${relative(PAGES, join(ROOT, evidence))})`;
     const instance = instances.find(({ name }) => name === evidence);
     if (instance !== undefined) return `\`${instance.target}\``;

@@ -132,7 +132,7 @@ Do not choose a column by the name of your database's setting.
 
 | setting | behaves as | source |
 | --- | --- | --- |
-| PostgreSQL's \`REPEATABLE READ\` | snapshot isolation: no phantoms, but write skew even on rows read by key | [our test](../../../test/specs/transactions/snapshot-isolation/isolation-postgres.ci.test.ts) of lost update, phantom and write skew on a real server, and Hermitage |
+| PostgreSQL's \`REPEATABLE READ\` | snapshot isolation: no phantoms, but write skew even on rows read by key | our test (\`test/specs/transactions/snapshot-isolation/isolation-postgres.ci.test.ts\`) of lost update, phantom and write skew on a real server, and Hermitage |
 | MySQL's \`REPEATABLE READ\`, with InnoDB | weaker than both: it allows lost updates and write skew | Hermitage |
 | SQL Server's \`REPEATABLE READ\` | repeatable read | Hermitage |
 | Oracle's \`SERIALIZABLE\` | snapshot isolation | Hermitage |
@@ -141,7 +141,7 @@ Do not choose a column by the name of your database's setting.
 
 ## What a "no" rests on
 
-The spec runs a few programs for each anomaly. So [a test](../../../test/specs/transactions/snapshot-isolation/isolation-levels-table.ci.test.ts) also builds every
+The spec runs a few programs for each anomaly. So a test (\`test/specs/transactions/snapshot-isolation/isolation-levels-table.ci.test.ts\`) also builds every
 history of other programs, which read, scan and write two keys, and compares what each level allows with this table. Over ${NIGHTS} nights, the long suite takes
 all workloads of 2 transactions with up to 3 operations and of 3 transactions with up to 2, and samples those with one more transaction or
 operation. To the four transactions of the long fork, it adds any fifth with up to 3 operations. CI takes a sample.
