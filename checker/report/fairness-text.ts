@@ -5,9 +5,9 @@ import { getHelperCall } from "../../specs/language/property.ts";
 import { getActionRole } from "../../specs/language/role.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
-import type { Schema } from "../model/schema/schema.ts";
+import type { Schema, Untyped } from "../model/schema/schema.ts";
 import { describeSkippingCopies, type PileUpRemedy } from "../model/state/pile-up-text.ts";
-import type { FairnessSuggestion, Json, ViolationExplanation } from "../result.ts";
+import type { FairnessSuggestion, IdleRetry, Json, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
@@ -36,14 +36,53 @@ export const describeFairnessAdvice = (
   const advice =
     spec !== undefined && assumesNothing(spec)
       ? DECLARE_ROLES
-      : [
+      : // Fairness that forces another outcome would hide a permanent error.
+        (why.retries?.flatMap((retry) => describeRetry(retry, spec)) ?? [
           describeNeededFaults(why),
           ...describeEnabledRequests(why),
           ...(starvation ?? [describeAwaitedSteps(why), ...describeAssumptions(why, spec)]),
           describeHeldOffTimeouts(why, spec, property),
           why.exploredRunsOnly && UNFINISHED_SEARCH,
-        ];
+        ]);
   return [...describeFullNetworks(why), ...advice].filter((one) => one !== undefined);
+};
+
+/** Returns the source of a value of a choice. An id is a name in a trace, but a number in a spec. */
+const formatLiteral = (domain: Untyped, value: Json): string | undefined => {
+  const values: readonly unknown[] = Array.isArray(domain)
+    ? domain
+    : ((domain?.from ? domain.of : domain)?.values ?? []);
+  return Array.isArray(values) && values.includes(value) ? JSON.stringify(value) : undefined;
+};
+
+const describeRetry = (
+  { action, choices }: IdleRetry,
+  spec: AnySpec | undefined,
+): FairnessAdvice[] => {
+  const { params, faultWhen }: Untyped = spec?.actions[action] ?? {};
+  const entries = Object.entries(choices);
+  const outcome = entries.map(([name, value]) => formatOutcome(name, value)).join(" and ");
+  const condition = entries
+    .map(([name, value]) => {
+      if (typeof value === "boolean") return value ? name : `!${name}`;
+      return `${name} === ${formatLiteral(params?.[name], value) ?? "…"}`;
+    })
+    .join(" && ");
+  const [instruction, code] = faultWhen
+    ? ["add this to its faultWhen", `|| ${entries.length > 1 ? `(${condition})` : condition}`]
+    : [
+        `add this to ${action}`,
+        `faultWhen: ({ ${Object.keys(choices).join(", ")} }) => ${condition},`,
+      ];
+  return [
+    createRemark(
+      `${action} with ${outcome} changes nothing, and may be retried forever. If that failure can be permanent, the design must give up or try something else`,
+    ),
+    {
+      ...createRemark(`only if it is always transient, ${instruction}:`),
+      literals: [escapeControlCharacters(code)],
+    },
+  ];
 };
 
 /** The steps of parts are fair without the author's doing. */

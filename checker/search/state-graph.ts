@@ -6,8 +6,8 @@ export const CUT = -1;
 
 /**
  * The reachable states and their edges, in compressed sparse row form: the edges of state `s` are
- * numbered from `offsets[s]` up to `offsets[s + 1]`. Self-loops are omitted, because a run may
- * stutter in any state anyway.
+ * numbered from `offsets[s]` up to `offsets[s + 1]`. Self-loops are kept apart, because a run
+ * may stutter in any state anyway.
  */
 export interface StateGraph {
   readonly states: number;
@@ -17,7 +17,11 @@ export interface StateGraph {
   readonly targets: Int32Array;
   /** The label of each edge, which determines the fairness constraints that it falls under. */
   readonly labels: Int32Array;
+  /** The labels of the steps that change nothing. */
+  readonly selfLoops?: LabelsByState;
 }
+
+export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;
 
 /** A graph whose edges may be computed on demand. */
 export interface LazyGraph {
@@ -148,8 +152,7 @@ export class GraphBuilder {
     return 8 * (this.#states + this.#edges) + loopBytes;
   }
 
-  /** Returns the labels of the steps that change nothing, which `build` omits. */
-  buildSelfLoops(): Pick<StateGraph, "states" | "offsets" | "labels"> {
+  buildSelfLoops(): LabelsByState {
     return {
       states: this.#states,
       offsets: this.#loopOffsets.subarray(0, this.#states + 1),
@@ -164,6 +167,7 @@ export class GraphBuilder {
       offsets: this.#offsets.subarray(0, this.#states + 1),
       targets: this.#targets.subarray(0, this.#edges),
       labels: this.#labels.subarray(0, this.#edges),
+      ...(this.#loops > 0 && { selfLoops: this.buildSelfLoops() }),
     };
   }
 }

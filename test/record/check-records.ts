@@ -5,7 +5,6 @@ import { checkMutant } from "../../checker/check/mutants.ts";
 import { MAX_FINISH_CHECK_STATES } from "../../checker/check/self-checks.ts";
 import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
-import { getFinishingGoal } from "../../checker/model/semantics/reachability.ts";
 import type { Result } from "../../checker/result.ts";
 import { describeFairFaults } from "../../checker/search/liveness/stated-assumptions.ts";
 import { type AnyInstance, type AnyMutant, isMutant } from "../specs/protocol-of.ts";
@@ -84,7 +83,7 @@ export const checkRecords = async (
 
 /**
  * Checks what a role can change without changing transitions or fairness: a fault must not be fair,
- * and it is no way to finish.
+ * and it is no progress, nor a way to finish.
  */
 export const checkRoles = async (
   exported: Record<string, unknown>,
@@ -99,8 +98,8 @@ export const checkRoles = async (
     const { verdict = "verified", states = 0 } = instance.options.expect ?? {};
     if (isMutant(instance) || verdict !== "verified" || states > MAX_FINISH_CHECK_STATES) continue;
     const hasFault = model.actions.some(({ name }) => model.spec.actions[name].role === "fault");
-    if (!hasFault || isTooLarge(instance) || getFinishingGoal(model) === undefined) continue;
-    log(`checking that ${name} (${instance.target}) finishes without faults`);
+    if (!hasFault || isTooLarge(instance)) continue;
+    log(`checking that ${name} (${instance.target}) is not stuck without faults`);
     measureInstance(instance, await check(instance, { secondOpinion: false }));
   }
 };

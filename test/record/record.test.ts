@@ -68,7 +68,7 @@ test.each([
   expect(hashWith('role: "fault",') === hashWith("")).toBe(isSame);
 });
 
-test("checkRoles rejects a fault that is fair, or that is the only way to finish", async () => {
+test("checkRoles rejects a fault that is fair, or that is the only step left", async () => {
   const checkWith = (role: "fault" | "timeout", fairness: { count?: "weak" } = {}) => {
     const base = counter({ limit: 3 });
     const actions = { count: { ...base.actions.count, role } };
@@ -80,7 +80,7 @@ test("checkRoles rejects a fault that is fair, or that is the only way to finish
   };
   await expect(checkWith("timeout", { count: "weak" })).resolves.toBeUndefined();
   await expect(checkWith("fault", { count: "weak" })).rejects.toThrow("forces a fault");
-  await expect(checkWith("fault")).rejects.toThrow("cannot finish");
+  await expect(checkWith("fault")).rejects.toThrow("is deadlocked");
 });
 
 test("rewriteNumbers changes only the numbers of the named export", () => {

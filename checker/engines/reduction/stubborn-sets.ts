@@ -4,6 +4,7 @@
 // No sequence of transitions outside the set can enable a member, or fail to commute with an
 // enabled one. So a path to a sought state either contains a member, which can be taken first, or
 // is still possible after any member. A member is a transition or a goal, identified by its index.
+import { mayBeProgress } from "../../model/semantics/progress.ts";
 import type { CaseOutcome, CaseTree } from "./case-tree.ts";
 import type { Cells } from "./cells.ts";
 import type { Proof } from "./proof.ts";
@@ -130,7 +131,8 @@ export class StubbornSets {
       if (best.length === 1) break;
       if (barred.has(seed) || !this.#leadsForward(seed)) continue;
       // The seed must be a protocol step: it stays enabled, so no path outside the set deadlocks.
-      if (this.#keepsDeadlocks && this.#proof.transitions[seed].action.environment) continue;
+      const { action } = this.#proof.transitions[seed];
+      if (this.#keepsDeadlocks && (!mayBeProgress(action) || action.faultWhen)) continue;
       best = this.#growSet(seed, barred, best.length) ?? best;
       barred.add(seed);
     }

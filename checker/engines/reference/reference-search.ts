@@ -37,6 +37,7 @@ import { DEADLOCK } from "../../model/definition/properties.ts";
 import { isWaitingForClock } from "../../model/semantics/clocks.ts";
 import { assertDeterministicStep } from "../../model/semantics/determinism.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
+import { isProgress } from "../../model/semantics/progress.ts";
 import {
   PropertyEvaluator,
   type ViolatedProperty,
@@ -304,8 +305,8 @@ export class ReferenceSearch implements Search {
     }
     this.confirmation?.steps?.set(state, steps);
     if (
-      steps.every(({ action }) => action.environment) &&
       model.deadlock &&
+      !steps.some(({ action, args }) => isProgress(model, action, args)) &&
       !this.evaluator.isTerminal(state) &&
       !this.findingsByProperty.has(DEADLOCK) &&
       !isWaitingForClock(model, state)
@@ -421,8 +422,15 @@ export class ReferenceSearch implements Search {
     const { model, visited } = this;
     for (let index = builder.states; index < end; index++) {
       const state = visited.at(index);
-      for (const step of this.confirmation?.steps?.get(state) ?? takeSteps(model, state))
-        builder.addEdge(this.findTarget(index, step), labelStep(step.action.index, step.args));
+      for (const step of this.confirmation?.steps?.get(state) ?? takeSteps(model, state)) {
+        const { action, args } = step;
+        const target = this.findTarget(index, step);
+        // A step that changes nothing is not enabled for fairness, and no run takes one that is cut off.
+        const isLeftOut =
+          target === index &&
+          this.evaluator.findFailedAllow(state, state, { name: action.name, args }) !== undefined;
+        if (!isLeftOut) builder.addEdge(target, labelStep(action.index, args));
+      }
       builder.endState();
       yield builder;
     }

@@ -3,6 +3,7 @@
 // Every search picks up to 32 random states, and one more for each action.
 // It compares their successors and the values of their properties with the reference engine's. A
 // difference is an error.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { tryPredicate } from "../../model/call-spec.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
@@ -11,6 +12,7 @@ import { isWaitingForClock } from "../../model/semantics/clocks.ts";
 import { assertDeterministicStep } from "../../model/semantics/determinism.ts";
 import { stateToJson } from "../../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
+import { isProgress } from "../../model/semantics/progress.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
@@ -51,7 +53,7 @@ const expand = (model: Model, evaluator: PropertyEvaluator, state: PlainState): 
     for (const args of listArguments(model, action, state)) {
       const isEnabled = isActionEnabled(model, action, state, args);
       const after = isEnabled ? applyOrCut(model, action, state, args) : undefined;
-      hasProtocolStep ||= isEnabled && !action.environment;
+      hasProtocolStep ||= isEnabled && isProgress(model, action, args);
       if (after instanceof CutStep) {
         evaluator.checkCutStep(state, after, action, args);
         expansion.overflowing.add(action);

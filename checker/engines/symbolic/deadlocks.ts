@@ -21,13 +21,13 @@ export class DeadlockFinder {
     this.#holder = holder;
   }
 
-  /** Returns the states in which only the environment can act. Their steps must have been learned. */
+  /** Returns the states in which no step is progress. Their steps must have been learned. */
   *findStuck(states: Diagram): Work<Diagram> {
     const { diagrams, symbolic } = this.#space;
     const held = this.#holder.diagrams;
     let stuck = states;
     const slot = held.push(stuck) - 1;
-    for (const step of symbolic.steps.filter(({ action }) => !action.environment)) {
+    for (const step of symbolic.steps.filter(({ isProgress }) => isProgress)) {
       if (stuck === NONE) break;
       yield () => {
         // A step that fails does not leave its state stuck.

@@ -64,6 +64,17 @@ export const isAwaitable = ({ earlyActions, fairness }: Model, index: number): b
   earlyActions.includes(index) ||
   fairness.some(({ actions }) => actions.some(({ action }) => action === index));
 
+/**
+ * Whether a step of the action that changes nothing satisfies its fairness. Otherwise fairness would
+ * force another outcome, and a call that fails and is retried in place could not fail forever.
+ *
+ * That is what fairness means in TLA+. So that a port from there keeps its verdict, it still does in
+ * `fairTogether`, and for a plain action in a spec without `assumeProgress`.
+ */
+export const countsIdleSteps = ({ spec, actions }: Model, index: number): boolean =>
+  spec.assumeProgress === true ||
+  getProcessAction(spec.actions[actions[index].name])?.step !== undefined;
+
 export const resolveFiniteActions = (
   spec: AnySpec,
   actions: readonly ModelAction[],

@@ -1,17 +1,13 @@
 // Tries out assumptions on the graph of a spec, as if the user had pasted them into it.
+
 import { isPartEffect } from "../../../specs/language/process-metadata.ts";
 import type { ActionRole } from "../../../specs/language/role.ts";
 import { isAwaitable, isClock } from "../../model/definition/fairness.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { isChoice } from "../../model/definition/roles.ts";
 import type { LivenessTable } from "../liveness-table.ts";
-import { cutEdges, type StateGraph } from "../state-graph.ts";
-import {
-  EnabledConstraints,
-  type FairnessConstraints,
-  type FairnessKind,
-  type LabelsByState,
-} from "./fairness.ts";
+import { cutEdges, type LabelsByState, type StateGraph } from "../state-graph.ts";
+import { EnabledConstraints, type FairnessConstraints, type FairnessKind } from "./fairness.ts";
 import { LoopFinder } from "./finite-steps.ts";
 import type { DropFreeLassos } from "./full-networks.ts";
 import type { ArgumentLabels, FairnessAssumption, Outcome } from "./labels.ts";
@@ -203,7 +199,11 @@ const rulesOut = (
   { kinds, constraintsOf }: FairnessConstraints,
   cycle: Cycle,
 ): boolean => {
-  const taken = new Set(cycle.labels.flatMap((label) => constraintsOf[label]));
+  // Whether a step that changes nothing satisfies a constraint is left to a search.
+  const isChange = (i: number) => cycle.states[i] !== (cycle.states[i + 1] ?? cycle.states[0]);
+  const taken = new Set(
+    cycle.labels.flatMap((label, i) => (isChange(i) ? constraintsOf[label] : [])),
+  );
   const enabledCounts = kinds.map(() => 0);
   for (const state of cycle.states) {
     const enabledHere = new Set<number>();

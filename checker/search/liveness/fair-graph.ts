@@ -1,6 +1,7 @@
 // A state graph together with what the spec assumes about its runs.
-import type { StateGraph } from "../state-graph.ts";
-import { EnabledConstraints, type FairnessConstraints, type LabelsByState } from "./fairness.ts";
+
+import type { LabelsByState, StateGraph } from "../state-graph.ts";
+import { EnabledConstraints, type FairnessConstraints } from "./fairness.ts";
 import { LoopFinder } from "./finite-steps.ts";
 
 export interface FairGraph {

@@ -1,11 +1,12 @@
 // Fairness as the liveness check sees it: a numbered set of constraints on runs. Each constraint
 // covers some edge labels.
-import type { StateGraph } from "../state-graph.ts";
+import type { LabelsByState, StateGraph } from "../state-graph.ts";
 
 /**
  * Weak: a step that stays enabled forever is taken infinitely often. Strong: a step that is enabled
  * infinitely often is taken infinitely often. As in TLA+, only steps that change the state count
- * (Lamport, "The Temporal Logic of Actions", TOPLAS 16(3), 1994, section 5).
+ * (Lamport, "The Temporal Logic of Actions", TOPLAS 16(3), 1994, section 5). The
+ * exception is a constraint that `countsIdle`.
  */
 export type FairnessKind = "weak" | "strong";
 
@@ -14,6 +15,8 @@ export interface FairnessConstraints {
   readonly kinds: readonly FairnessKind[];
   /** The constraints that each label falls under. */
   readonly constraintsOf: readonly (readonly number[])[];
+  /** For each constraint, whether a step that changes nothing satisfies it (see `countsIdleSteps`). */
+  readonly countsIdle?: readonly boolean[] | undefined;
   /** For each label, whether its steps are assumed to be taken only finitely often. */
   readonly isFinite?: readonly boolean[];
   /** For each label, whether that assumption covers only its early steps (see finite-steps.ts). */
@@ -22,29 +25,61 @@ export interface FairnessConstraints {
   readonly actionOf?: readonly number[];
 }
 
-export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;
+const buildLabelBits = ({ kinds, constraintsOf }: FairnessConstraints): Int32Array[] => {
+  const labelBits = Array.from(
+    { length: Math.ceil(kinds.length / 32) },
+    () => new Int32Array(constraintsOf.length),
+  );
+  for (const [label, constraints] of constraintsOf.entries())
+    for (const constraint of constraints)
+      labelBits[constraint >>> 5][label] |= 1 << (constraint & 31);
+  return labelBits;
+};
 
-/** Gives a bit set for each state, with the constraints that have an enabled step there. */
+/**
+ * Gives a bit set for each state, with the constraints that have an enabled step there. It leaves out
+ * one that a self-loop of the state satisfies, because a run may take that whenever it is there.
+ */
 export class EnabledConstraints {
   readonly #offsets: Float64Array;
   readonly #labels: Int32Array;
   /** For each word of a bit set, the constraints that each label falls under. */
   readonly labelBits: readonly Int32Array[];
+  /** Like `labelBits`, for the constraints that a self-loop satisfies. Undefined if it has none. */
+  readonly #idle: (LabelsByState & { readonly labelBits: readonly Int32Array[] }) | undefined;
   /** Another thread can build a copy from these. */
-  readonly inputs: readonly [LabelsByState, FairnessConstraints];
+  readonly inputs: readonly [LabelsByState & Pick<StateGraph, "selfLoops">, FairnessConstraints];
 
   constructor(...inputs: EnabledConstraints["inputs"]) {
-    const [{ offsets, labels }, { kinds, constraintsOf }] = inputs;
+    const [{ offsets, labels, selfLoops }, fairness] = inputs;
+    const { constraintsOf, countsIdle } = fairness;
     this.inputs = inputs;
     this.#offsets = offsets;
     this.#labels = labels;
-    this.labelBits = Array.from(
-      { length: Math.ceil(kinds.length / 32) },
-      () => new Int32Array(constraintsOf.length),
-    );
-    for (const [label, constraints] of constraintsOf.entries())
-      for (const constraint of constraints)
-        this.labelBits[constraint >>> 5][label] |= 1 << (constraint & 31);
+    this.labelBits = buildLabelBits(fairness);
+    if (selfLoops === undefined || !countsIdle?.includes(true)) return;
+    const satisfied = constraintsOf.map((own) => own.filter((one) => countsIdle[one]));
+    const labelBits = buildLabelBits({ ...fairness, constraintsOf: satisfied });
+    this.#idle = { ...selfLoops, labelBits };
+  }
+
+  /** Returns the label of a self-loop that keeps the constraint from forcing a step in this state. */
+  findRetry(state: number, constraint: number): number | undefined {
+    const [word, bit] = [constraint >>> 5, 1 << (constraint & 31)];
+    if (this.#idle === undefined || !this.#hasEdge(state, word, bit)) return undefined;
+    const { offsets, labels, labelBits } = this.#idle;
+    return labels
+      .subarray(offsets[state], offsets[state + 1])
+      .find((label) => (labelBits[word][label] & bit) !== 0);
+  }
+
+  #getIdleWord(state: number, word: number): number {
+    if (this.#idle === undefined) return 0;
+    const { offsets, labels, labelBits } = this.#idle;
+    let bits = 0;
+    for (let loop = offsets[state], end = offsets[state + 1]; loop < end; loop++)
+      bits |= labelBits[word][labels[loop]];
+    return bits;
   }
 
   /** Returns the bits of 32 constraints, starting with number `32 * word`. */
@@ -54,7 +89,7 @@ export class EnabledConstraints {
     let bits = 0;
     for (let edge = this.#offsets[state], end = this.#offsets[state + 1]; edge < end; edge++)
       bits |= bitsOf[labels[edge]];
-    return bits;
+    return bits & ~this.#getIdleWord(state, word);
   }
 
   hasAny(state: number, except?: EnabledConstraints): boolean {
@@ -68,6 +103,10 @@ export class EnabledConstraints {
   }
 
   #hasSome(state: number, word: number, bits: number): boolean {
+    return this.#hasEdge(state, word, bits & ~this.#getIdleWord(state, word));
+  }
+
+  #hasEdge(state: number, word: number, bits: number): boolean {
     const labels = this.#labels;
     const bitsOf = this.labelBits[word];
     for (let edge = this.#offsets[state], end = this.#offsets[state + 1]; edge < end; edge++)

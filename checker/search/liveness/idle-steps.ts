@@ -1,7 +1,8 @@
 // Finds out whether a property holds only because fairness ignores steps that change nothing.
 //
 // As in TLA+, a fair action must eventually take a step that changes the state. For a call that
-// fails and is retried in place, that assumes that the call does not fail forever.
+// fails and is retried in place, that assumes that the call does not fail forever. Under `assumeProgress`,
+// and in a process, such a retry is a violation instead (see `countsIdleSteps`).
 import type { LivenessTable } from "../liveness-table.ts";
 import { CUT, type StateGraph } from "../state-graph.ts";
 import type { FairGraph } from "./fair-graph.ts";

@@ -244,15 +244,39 @@ export const findLasso = (
   });
   const nearest = stems.reached.find((state) => componentOf[state] >= 0)!;
   const component = new Set(fair[componentOf[nearest]]);
+  const { enabled } = finder;
+  const cycle = buildFairCycle(
+    buildLoops(),
+    fairness,
+    enabled,
+    component,
+    nearest,
+    pattern.visited,
+  );
+  return { stem: stems.pathTo(nearest), cycle: addRetries(cycle, fairness, enabled) };
+};
+
+/** Adds the steps that change nothing, but without which the cycle would be unfair. */
+const addRetries = (
+  cycle: Cycle,
+  { kinds, constraintsOf }: FairnessConstraints,
+  enabled: EnabledConstraints,
+): Cycle => {
+  const taken = new Set(cycle.labels.flatMap((label) => constraintsOf[label]));
+  const retries = cycle.states.map((): number[] => []);
+  for (const [constraint, kind] of kinds.entries()) {
+    if (taken.has(constraint)) continue;
+    const labels = cycle.states.map((state) => enabled.findRetry(state, constraint));
+    const first = labels.findIndex((label) => label !== undefined);
+    const isDisabled = (state: number, i: number) =>
+      labels[i] === undefined && !enabled.has(state, constraint);
+    if (first < 0 || (kind === "weak" && cycle.states.some(isDisabled))) continue;
+    if (!retries[first].includes(labels[first]!)) retries[first].push(labels[first]!);
+  }
+  if (retries.flat().length === 0) return cycle;
+  const labelsAt = retries.map((own, i) => [...own, ...cycle.labels.slice(i, i + 1)]);
   return {
-    stem: stems.pathTo(nearest),
-    cycle: buildFairCycle(
-      buildLoops(),
-      fairness,
-      finder.enabled,
-      component,
-      nearest,
-      pattern.visited,
-    ),
+    states: labelsAt.flatMap((labels, i) => labels.map(() => cycle.states[i])),
+    labels: labelsAt.flat(),
   };
 };

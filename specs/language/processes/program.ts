@@ -104,7 +104,9 @@ const compileProgram = (definition: Untyped): Untyped => {
     all.flatMap((process) => process.actions),
   );
   const partActions = compilePartActions(parts, { variables: state, processes: all.map(({ scope }) => scope), steps });
-  const isDone = (s: Untyped) => all.every((process) => process.isDone(s));
+  // A fault need not happen, so nobody waits for a process that has no other steps.
+  const working = all.filter((process) => process.actions.flatMap(Object.values).some(({ role }) => role !== "fault"));
+  const isDone = (s: Untyped) => working.length > 0 && working.every((process) => process.isDone(s));
   return {
     ...others,
     [PROGRAM_CHECKS]: listProgramChecks(parts, all),

@@ -5,11 +5,13 @@
 // this check takes states from all depths (sample-states.ts), and evaluates every guard and property
 // in them. Effects cost more. One is run only in a state that is unlike all in which the same change
 // was compared before, which means that some bit has a value that it had in none of them.
+
 import { mix } from "../../../model/audit/novelty.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { isWaitingForClock } from "../../../model/semantics/clocks.ts";
 import { EngineDifference } from "../../../model/semantics/engine-difference.ts";
 import { findCutStep } from "../../../model/semantics/overflow.ts";
+import { isProgress } from "../../../model/semantics/progress.ts";
 import {
   PropertyEvaluator,
   type ViolatedProperty,
@@ -136,7 +138,7 @@ export class SpotCheck {
       for (const args of listArguments(model, action, state)) {
         this.#choices++;
         if (!isActionEnabled(model, action, state, args)) continue;
-        isLive ||= !action.environment;
+        isLive ||= isProgress(model, action, args);
         const step = steps[next];
         if (step?.action === action.index && areSameArguments(model, action, step.args, args)) {
           next++;

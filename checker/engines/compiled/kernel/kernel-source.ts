@@ -130,7 +130,7 @@ export const kernelSource = (
   let head = 0, dirtyFromHead = -1;
   /** The number of its steps so far, and how many of its staged successors are inserted. */
   let ordinal = 0, inserted = 0;
-  /** Whether it has a step that is not the environment's, so that it is not deadlocked. */
+  /** Whether it has a step that is progress, so that it is not deadlocked. */
   let isLive = false;
   let currentAction = -1, isRecording = false, recorder = null;
   const taken = new Float64Array(${model.actions.length});
@@ -153,10 +153,10 @@ export const kernelSource = (
     const { kind, index } = fallback.recover(error, action, args, restoreParent);
     if (onListedStep !== undefined) { areAllListed = false; return; }
     ordinal++;
-    if (!IS_ENVIRONMENT[action]) isLive = true;
+    isLive ||= isProgress(action, args);
     if (kind === "allow") allowCut[index]++;
     else { taken[action]++; withinCut[index]++; }
-    onCutStep?.(action, args);
+    onCutStep?.(action, args, kind === "allow" ? 1 : 0);
   }
   /** Checks the new state in CURRENT, which is stored at this index. */
   function checkState(index, ordinal, dirty = -1) {
@@ -277,15 +277,18 @@ export const kernelSource = (
       const savedHead = head, recorded = [];
       head = index; staged = 0; load(head); saveParent();
       ${loadBefore}
-      isRecording = true; recorder = (action, args) => { recorded.push({ action, args, staged, isChange: ${differsSource(words)} }); };
-      onCutStep = (action, args) => { recorded.push({ action, args, staged, isChange: true }); };
+      const countBarred = () => allowCut.reduce((sum, steps) => sum + steps, 0);
+      isRecording = true; recorder = (action, args) => { recorded.push({ action, args, staged, barred: countBarred(), isChange: ${differsSource(words)} }); };
+      onCutStep = (action, args, barred) => { recorded.push({ action, args, staged, barred: countBarred() - barred, isChange: true }); };
       try { recordedSteps(); } finally { isRecording = false; onCutStep = undefined; }
       const targets = new Int32Array(staged);
       findIndexes(stagedWords, staged, targets);
-      recorded.forEach(({ action, args, staged: j, isChange }, i) => {
+      recorded.forEach(({ action, args, staged: j, barred, isChange }, i) => {
         const wasStaged = j < (i + 1 < recorded.length ? recorded[i + 1].staged : staged);
         if (wasStaged) onStep(targets[j], action, args);
-        else onStep(isChange ? ${CUT} : index, action, args);
+        else if (isChange) onStep(${CUT}, action, args);
+        // A step that changes nothing is a self-loop of the graph, unless allow cuts it off.
+        else if (barred === (recorded[i + 1]?.barred ?? countBarred())) onStep(index, action, args);
       });
       staged = 0; head = savedHead;
       return !targets.includes(-1);
@@ -332,7 +335,7 @@ export const kernelSource = (
     },
     witnessed() { return [${model.witnesses.map((_, i) => `witnessed${i}`).join(", ")}]; },
     compilePredicates, predicateMeters, queries, countLosses, recoverStep, restoreParent,
-    countSteps(action, n, isProtocolStep) { taken[action] += n; if (isProtocolStep) isLive = true; },
+    countSteps(action, n, hasProgress) { taken[action] += n; if (hasProgress) isLive = true; },
     runUnmemoized: [${model.actions.map(({ index }) => `runAction${index}`).join(", ")}],
     finishStep: [${model.actions.map(({ index }) => `finishStep${index}`).join(", ")}],
     checksSuccessors: ${checksSuccessors},

@@ -23,15 +23,11 @@ export type InstanceLeafNumbers = Map<ActionInstance, ReadonlyMap<DecisionLeaf, 
 export const leafFunctionSource = (
   name: string,
   instance: ActionInstance,
-  {
-    text,
-    numbers,
-    isEnvironment,
-  }: { text: InstanceSource; numbers: InstanceLeafNumbers; isEnvironment: boolean },
+  { text, numbers }: { text: InstanceSource; numbers: InstanceLeafNumbers },
 ): string => {
   const cases = text.leafSwitchSource(instance);
   numbers.set(instance, cases.numbers);
-  return `function ${name}(leaf) { ${text.functionBody(cases.text, instance.action, isEnvironment)} }`;
+  return `function ${name}(leaf) { ${text.functionBody(cases.text, instance.action)} }`;
 };
 
 /** Clusters of listed instances, grouped by the bits that they read. */
@@ -65,7 +61,6 @@ export class ListedClusters {
     name: string,
     members: readonly ActionInstance[],
     text: InstanceSource,
-    isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
     const parts = members.map((instance, i) => {
       const { cluster, bit } = this.#positions.get(instance)!;
@@ -75,7 +70,6 @@ export class ListedClusters {
         step: leafFunctionSource(`${name}_${i}`, instance, {
           text,
           numbers: this.#numbers,
-          isEnvironment,
         }),
         call: `if ((enabled${cluster} & ${1 << bit}) !== 0) ${name}_${i}(listedLeaves[entry${cluster} * listedTable.stride + ${bit}]);`,
       };
@@ -193,7 +187,6 @@ export class MessageClusters {
     { receiving }: ReceivingAction,
     action: number,
     text: InstanceSource,
-    isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
     const { name } = this;
     const { firstBit } = this.#receivers.find((receiver) => receiver.action === action)!;
@@ -206,7 +199,6 @@ export class MessageClusters {
           leafFunctionSource(`${name}_${bit}_${c}`, instance, {
             text,
             numbers: this.#numbers,
-            isEnvironment,
           }),
         ),
     );

@@ -24,6 +24,7 @@ export class InstanceSource {
   readonly #fastPathWords: number | undefined;
   readonly #dependencies: PropertyDependencies | undefined;
   readonly #messageIndex: MessageIndex | undefined;
+  readonly #isProgress: (instance: ActionInstance) => boolean;
   /** The bits of the step properties. */
   readonly #stepPropertyBits: number;
 
@@ -31,7 +32,9 @@ export class InstanceSource {
     fastPathWords: number | undefined,
     dependencies: PropertyDependencies | undefined,
     messageIndex: MessageIndex | undefined,
+    isProgress: (instance: ActionInstance) => boolean,
   ) {
+    this.#isProgress = isProgress;
     this.#messageIndex = messageIndex;
     const stepPropertyBits = dependencies === undefined ? 0 : dependencies.stepPropertyBits;
     this.#fastPathWords = stepPropertyBits === undefined ? undefined : fastPathWords;
@@ -146,9 +149,10 @@ export class InstanceSource {
     );
     const dirty = this.#dirtyProperties(leaf);
     const dirtiesStepProperty = (dirty & this.#stepPropertyBits) !== 0;
+    const count = `fastSteps++; ${this.#isProgress(instance) ? "hasProgress = true;" : ""}`;
     const fast = dirtiesStepProperty
-      ? "fastSteps++;"
-      : `fastSteps++; if (${isChanged}) stage(${[...staged, dirty].join(", ")});`;
+      ? count
+      : `${count} if (${isChanged}) stage(${[...staged, dirty].join(", ")});`;
     const slow = `${each((word) => `CURRENT[${word}] = next${word};`, " ")}
       finishStep${instance.action}(INSTANCES[${index}].step, ${dirty});`;
     const isFast = dirtiesStepProperty
@@ -193,7 +197,7 @@ export class InstanceSource {
   }
 
   /** Wraps steps into a function body. Each step is undone, so each word is read only once. */
-  functionBody(steps: string, action: number, isEnvironment: boolean): string {
+  functionBody(steps: string, action: number): string {
     const words = [...this.words].map((word) => `word${word} = CURRENT[${word}]`);
     this.words.clear();
     const declared = words.length > 0 ? `const ${words.join(", ")};` : "";
@@ -203,8 +207,8 @@ export class InstanceSource {
         ? ""
         : `const canSkipProperties = ((ALWAYS_DIRTY[0] | ALWAYS_DIRTY[1]) & ${this.#stepPropertyBits}) === 0;`;
     return `${declared} ${skipTest}
-      let fastSteps = 0;
+      let fastSteps = 0, hasProgress = false;
       ${steps}
-      if (fastSteps !== 0) countSteps(${action}, fastSteps, ${!isEnvironment});`;
+      if (fastSteps !== 0) countSteps(${action}, fastSteps, hasProgress);`;
   }
 }

@@ -24,7 +24,7 @@ const listedSource = (
   members: readonly ActionInstance[],
   generator: InstanceSource,
   name: string,
-  { action, isEnvironment }: { readonly action: number; readonly isEnvironment: boolean },
+  action: number,
 ): { functions: string; calls: string } => {
   const functions: string[] = [];
   const calls: string[] = [];
@@ -40,9 +40,7 @@ const listedSource = (
       bodies.push(generator.treeSource(members[i]));
     }
     const part = `${name}_${functions.length}`;
-    functions.push(
-      `function ${part}() { ${generator.functionBody(bodies.join("\n"), action, isEnvironment)} }`,
-    );
+    functions.push(`function ${part}() { ${generator.functionBody(bodies.join("\n"), action)} }`);
     calls.push(`${part}();`);
   }
   return { functions: functions.join("\n"), calls: calls.join(" ") };
@@ -53,7 +51,6 @@ const receivingSource = (
   { receiving, messages }: ReceivingAction,
   generator: InstanceSource,
   action: number,
-  isEnvironment: boolean,
 ): { functions: string; calls: string } => {
   const messagesName = generator.nameSlots(messages);
   const at = generator.receivers.push(receiving) - 1;
@@ -63,7 +60,7 @@ const receivingSource = (
       const bodies = members
         .slice(choice * receiving.after, (choice + 1) * receiving.after)
         .map((instance) => generator.treeSource(instance));
-      return `function receive${action}_${choice}_${rank}() { ${generator.functionBody(bodies.join("\n"), action, isEnvironment)} }`;
+      return `function receive${action}_${choice}_${rank}() { ${generator.functionBody(bodies.join("\n"), action)} }`;
     }),
   );
   const tables = Array.from({ length: receiving.before }, (_, choice) =>
@@ -109,29 +106,33 @@ export const compileSteps = (actions: MemoizedActions): (() => void) => {
   const { messageIndex } = actions;
   const { dependencies } = actions.sink;
   dependencies?.freeze();
-  const generator = new InstanceSource(actions.fastPathWords, dependencies, messageIndex);
+  const generator = new InstanceSource(
+    actions.fastPathWords,
+    dependencies,
+    messageIndex,
+    (instance) => actions.isProgress(instance),
+  );
   const listed = new ListedClusters(actions);
   const networks = MessageClusters.forNetworks(actions);
   const functions: string[] = [];
   const calls = actions.instances.flatMap((instances, action) => {
     if (instances === undefined || "combined" in instances || actions.isTranslated(action))
       return `take(${action});`;
-    const isEnvironment = actions.isEnvironment(action);
     if ("receiving" in instances) {
       const network = networks.find((clusters) => clusters.has(action));
       if (network === undefined && instances.receiving.known.size > MAX_MESSAGE_FUNCTIONS)
         return `take(${action});`;
       const source = network
-        ? network.steps(instances, action, generator, isEnvironment)
-        : receivingSource(instances, generator, action, isEnvironment);
+        ? network.steps(instances, action, generator)
+        : receivingSource(instances, generator, action);
       functions.push(source.functions);
       return source.calls;
     }
     return splitIntoRuns(instances.listed, listed).map((members, run) => {
       const name = `action${action}_${run}`;
       const source = listed.has(members[0])
-        ? listed.steps(name, members, generator, isEnvironment)
-        : listedSource(members, generator, name, { action, isEnvironment });
+        ? listed.steps(name, members, generator)
+        : listedSource(members, generator, name, action);
       functions.push(source.functions);
       return source.calls;
     });

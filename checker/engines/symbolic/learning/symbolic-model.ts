@@ -4,6 +4,7 @@
 // This is the main file of learning/. learned-function.ts decides for which states a function is
 // explored, and path-explorer.ts explores it. The function sees the state through symbolic-state.ts
 // and collections.ts. quantifiers.ts and lazy-array.ts keep the number of paths small.
+
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { SpecFunction } from "../../../loader/captures/closures.ts";
 import type {
@@ -14,6 +15,7 @@ import type {
   StateProperty,
 } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
+import { isProgress, mayBeProgress } from "../../../model/semantics/progress.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { buildState } from "../../../model/state/build-state.ts";
 import { listLossyNetworks } from "../../../model/state/leaves.ts";
@@ -54,6 +56,8 @@ export class TooWideError extends Error {}
 /** An action with one choice of arguments. */
 export interface Step {
   readonly action: ModelAction;
+  /** Whether it keeps the states in which it is enabled from being deadlocks. */
+  readonly isProgress: boolean;
   readonly transition: LearnedFunction;
   /** For each step property: whether it holds. Valid only where the step is taken. */
   readonly properties: readonly LearnedFunction[];
@@ -182,7 +186,7 @@ export class SymbolicModel {
           `the action ${action.name} is too wide for the symbolic engine: it has ${count} choices of arguments, and the limit is ${MAX_STEPS}`,
         );
       for (const readArguments of this.#choices[i].takeNew(canBeSet))
-        this.steps.push(this.#createStep(action, readArguments));
+        this.steps.push(...this.#createSteps(action, readArguments));
     });
   }
 
@@ -217,7 +221,20 @@ export class SymbolicModel {
     return this.#state.evaluate(holds, args, toLeaf);
   }
 
-  #createStep(action: ModelAction, readArguments: ArgumentReader): Step {
+  /** The arguments may depend on the state, so the outcomes that are faults get a step of their own. */
+  #createSteps(action: ModelAction, readArguments: ArgumentReader): Step[] {
+    if (action.faultWhen === undefined || !mayBeProgress(action))
+      return [{ ...this.#createStep(action, readArguments), isProgress: mayBeProgress(action) }];
+    return [true, false].map((wanted) => {
+      const readWanted = () => {
+        const args = readArguments();
+        return args && isProgress(this.model, action, args) === wanted ? args : undefined;
+      };
+      return { ...this.#createStep(action, readWanted), isProgress: wanted };
+    });
+  }
+
+  #createStep(action: ModelAction, readArguments: ArgumentReader): Omit<Step, "isProgress"> {
     const predicates = [...this.#guards.get(action)!, ...this.model.allow, ...this.model.within];
     const transition = this.#createFunction("action", action.name, predicates, () => {
       const args = readArguments();

@@ -317,6 +317,7 @@ export const TRAPS: Record<string, (isBroken: boolean) => Design> = {
         },
         skip: skip(net),
       },
+      assumeProgress: false,
       fairness: { work: "weak" },
     }),
   }),

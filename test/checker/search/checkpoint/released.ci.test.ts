@@ -27,6 +27,7 @@ const createProject = (release = "1d859d69") => {
     "late-payout.mjs",
     "late-close.mjs",
     "late-signature.mjs",
+    "late-fault.mjs",
     "rows.mjs",
   ])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
@@ -133,6 +134,15 @@ test.for([
   const { stdout } = await runCli(createProject(release).cwd, ...args);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "violated",
+    checkpoint: { restarted: expect.stringContaining("now behaves differently") },
+  });
+});
+
+test("a released checkpoint that took a fault for progress leads to the deadlock", async () => {
+  const args = ["check", "./late-fault.mjs", "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCli(createProject("0.12.0").cwd, ...args);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "deadlocked",
     checkpoint: { restarted: expect.stringContaining("now behaves differently") },
   });
 });

@@ -42,7 +42,11 @@ const generateForms = (seed: number) => {
     const createAction = (allows: (args: Args) => boolean) => ({
       params: { n: Node, outcome: range(0, OUTCOMES - 1) },
       guard: (s: State, args: Args) => allows(args) && next[s.at][args.n][args.outcome] !== null,
-      effect: (s: State, { n, outcome }: Args) => void (s.at = next[s.at][n][outcome]!),
+      // Only written fairness ignores a step that changes nothing, so every step changes something.
+      effect: (s: State, { n, outcome }: Args) => {
+        const target = next[s.at][n][outcome]!;
+        s.at = target === s.at ? (target + 1) % STATES : target;
+      },
     });
     const faulty = random(2 * OUTCOMES);
     const faultWhen = ({ outcome }: Args) => outcome === faulty;

@@ -71,7 +71,8 @@ const createDoor = (members: object, property = eventually): AnySpec =>
     actions: {
       open: {
         params: { n: Node, breaks: boolean },
-        effect: (s, { breaks }) => void (s.isOpen ||= breaks),
+        guard: (_, { breaks }) => breaks !== false,
+        effect: (s) => void (s.isOpen = true),
         ...members,
       },
     },
@@ -125,12 +126,6 @@ test.for<[RegExp, object, object?]>([
   expect(result).toMatchObject({ verdict: "error", message: expect.stringMatching(message) });
 });
 
-test("a pass that rests on an unmarked choice points to faultWhen", async () => {
-  expect((await checkRoles(createDoor({}))).assumptions).toEqual([
-    expect.stringMatching(/only transient failures with faultWhen.*permanent one in the state/),
-  ]);
-});
-
 test.for([{ role: "fault" }, BREAKS])(
   "a fault is no way to the goal of alwaysReachable (%#)",
   async (members) => {
@@ -169,10 +164,14 @@ test("the audit finds a faultWhen that tests the truth of an id", async () => {
   expect(result.message).toContain("the faultWhen of open");
 });
 
-test("adding roles keeps the digest by which a checkpoint resumes", () => {
-  const digest = (members: object) => digestSpec(buildModel(createTarget(createDoor(members))));
+test("adding roles keeps the digest by which a checkpoint resumes, unless a deadlock may come of it", () => {
+  const digest = (members: object, deadlock = false) =>
+    digestSpec({ ...buildModel(createTarget(createDoor(members))), deadlock });
   expect(digest({})).toHaveProperty("parts");
   expect(digest({ role: "timeout", ...BREAKS })).toEqual(digest({}));
+  expect(digest({ role: "timeout" }, true)).toEqual(digest({}, true));
+  for (const members of [{ role: "fault" }, BREAKS])
+    expect(digest(members, true)).not.toEqual(digest({}, true));
 });
 
 test("fairRefinement checks derived fairness, and rejects abstract faults", async () => {

@@ -117,10 +117,9 @@ describe.for(["reference", "compiled"] as const)("the %s engine", (engine) => {
   test.for<[string, object]>([
     ["powerCut", powerCut],
     ["send", { ...send, guard: (_: never, { lost }: { lost: boolean }) => lost }],
-  ])("a pass says that only the fault %s prevents a deadlock", async ([name, action]) => {
-    expect(await listAssumptions(createCounter({ [name]: action }), { engine })).toEqual([
-      expect.stringContaining(`"no deadlock" rests on a fault (${name})`),
-    ]);
+  ])("a state in which only the fault %s is enabled is a deadlock", async ([name, action]) => {
+    const subject = instance(() => createCounter({ [name]: action }), {});
+    expect((await checkQuickly(subject, { engine })).verdict).toBe("deadlocked");
   });
 
   test.for<[string, AnySpec]>([
@@ -128,15 +127,9 @@ describe.for(["reference", "compiled"] as const)("the %s engine", (engine) => {
     ["a clock ends the wait", createCounter({ powerCut, tick: { clock: true, effect: reset } })],
     ["another step is enabled", createCounter({ powerCut, poll: { effect: () => {} } })],
     ["another outcome is enabled", createCounter({ send })],
-  ])("a pass does not mention a fault if %s", async ([, design]) => {
+  ])("a state with a fault is no deadlock if %s", async ([, design]) => {
     expect(await listAssumptions(design, { engine })).toEqual([]);
   });
-});
-
-test("an engine that cannot look for a hidden deadlock says so", async () => {
-  expect(await listAssumptions(createCounter({ powerCut }), { engine: "symbolic" })).toEqual([
-    expect.stringContaining('"no deadlock" may rest on a fault (powerCut)'),
-  ]);
 });
 
 test("advice does not force an outcome of a step whose faultWhen says which ones end", async () => {

@@ -99,6 +99,7 @@ export class DirectSteps {
     for (let i = 0; i < lossy.length; i++) if (LOSSES.has(lossy[i])) losses |= 1 << i;
     ints[(step + STEP.losses) >> 2] = losses;
     ints[(step + STEP.tag) >> 2] = tag;
+    this.#records.writeProgress(step, this.#action.index, args as InternedStep["args"]);
   };
 
   #findTag(root: TagNode, args: object): number | undefined {

@@ -1,5 +1,7 @@
 // Writes the leaves of decision trees into the module's memory, as records and lists of steps.
-import type { Model } from "../../../../model/definition/model.ts";
+
+import type { Arguments, Model } from "../../../../model/definition/model.ts";
+import { isProgress } from "../../../../model/semantics/progress.ts";
 import type { ActionInstance, InternedStep } from "../../memo/action-instances.ts";
 import type { DecisionLeaf } from "../../memo/decision-tree.ts";
 import type { WasmHeap } from "./instance.ts";
@@ -119,8 +121,13 @@ export class StepRecords {
   /** Writes the fields of a step record that depend only on its action. */
   writeAction(step: number, action: number): void {
     this.#heap.write(step + STEP.counter, this.#memory.at.counters + 4 * action);
-    this.#heap.write(step + STEP.isLive, this.#model.actions[action].environment ? 0 : 1);
     this.#heap.write(step + STEP.action, action);
+  }
+
+  /** Writes whether the step keeps its state from being a deadlock. */
+  writeProgress(step: number, action: number, args: Arguments): void {
+    const isLive = isProgress(this.#model, this.#model.actions[action], args);
+    this.#heap.write(step + STEP.isLive, isLive ? 1 : 0);
   }
 
   #getRecord({ action, step }: ActionInstance, leaf: DecisionLeaf): StepRecord | undefined {
@@ -149,6 +156,7 @@ export class StepRecords {
     const onSlots = operations.filter(({ part }) => part.kind === "slots");
     const edits = operations.filter(({ part }) => part.kind !== "slots");
     this.writeAction(step, action);
+    this.writeProgress(step, action, this.byTag[tag].args);
     heap.write(step + STEP.tag, tag);
     heap.write(step + STEP.operations, this.#operations.writeList(onSlots));
     heap.write(step + STEP.edits, this.#operations.writeList(edits));
