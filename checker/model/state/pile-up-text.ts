@@ -1,5 +1,5 @@
-// Words the two edits that keep repeated messages from piling up in a network. The error of an
-// overflow, the advice at a limit and the report of a loop all offer them, with the same warnings.
+// Words the two edits that keep repeated messages from piling up in a network. The advice at a
+// limit and the report of a loop both offer them, with the same warnings.
 
 export interface PileUpRemedy {
   readonly instruction: string;

@@ -14,6 +14,7 @@
 // 3. Otherwise each disabled step is forced, as if its guard were true, and searched from. `restart`
 //    leads to the goal, so its guard is quoted. `dim` does not, so its guard is not, even if no
 //    other is left: a wrong reason is worse than none.
+//    `answer` may be disabled too, and lead to the goal. But `restart` enables it, so it is no cause.
 // 4. A step that would raise a term beyond its limit cannot be searched from (used-up-range.ts).
 import {
   AT,
@@ -24,7 +25,12 @@ import {
 import { callSpec, ignoreSpecErrors } from "../../model/call-spec.ts";
 import { buildAction } from "../../model/definition/actions.ts";
 import { isAwaitable } from "../../model/definition/fairness.ts";
-import type { FairnessConstraint, LivenessProperty, Model } from "../../model/definition/model.ts";
+import type {
+  FairnessConstraint,
+  LivenessProperty,
+  Model,
+  ModelAction,
+} from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import { findFailedCondition, formatStep } from "../../model/semantics/step.ts";
 import { recordLosses } from "../../model/state/networks.ts";
@@ -39,6 +45,7 @@ import type {
 import { describeCondition, explainCondition, listGuardReads } from "./failed-guard.ts";
 import { listIgnoredMessages } from "./ignored-messages.ts";
 import {
+  findWaysToGoal,
   forceStep,
   isEnabled,
   listFaultlessSteps,
@@ -52,8 +59,10 @@ const MAX_BLOCKED_STEPS = 3;
 const MAX_OWN_SEARCHES = 3;
 
 type GoalTest = (state: PlainState) => boolean;
-/** Returns those of the steps that would lead to the goal if they were taken. */
-type StepSelector = <Candidate extends Step>(candidates: readonly Candidate[]) => Candidate[];
+/** Returns those of the steps that would lead to the goal, each with the actions that follow it. */
+type StepSelector = <Candidate extends Step>(
+  candidates: readonly Candidate[],
+) => Map<Candidate, readonly ModelAction[]>;
 
 /** `loop` leads from `last` back to it, and is empty if the run stops. A refinement has no `property`. */
 export const explainWait = (
@@ -111,7 +120,7 @@ export const explainWait = (
       (action.role !== "request" || isAwaitable(model, action.index)),
   );
   const selectHelpful: StepSelector = (candidates) =>
-    property ? selectStepsToGoal({ ...model, actions: others }, candidates, isGoal) : [];
+    property ? findWaysToGoal({ ...model, actions: others }, candidates, isGoal) : new Map();
   const usedUp = isExplained ? [] : listUsedUpSteps(model, disabled.filter(isOwnStep), steps);
   // Beside a range that is used up, a guard that reads no state, such as `from !== to`, explains nothing.
   const isReasonToo = ({ action, reads }: BlockedStep) =>
@@ -247,11 +256,27 @@ const listBlockedSteps = (
     nearest.filter((step) => !best.includes(identify(step))),
   ];
   const helpful: typeof candidates = [];
+  const ways = new Map<Step, readonly ModelAction[]>();
   for (const group of groups) {
     const open = group.filter(({ action }) => !helpful.some((step) => step.action === action));
-    helpful.push(...sortByNearness(selectHelpful(open)));
+    const found = selectHelpful(open);
+    for (const [step, actions] of found) ways.set(step, actions);
+    helpful.push(...sortByNearness([...found.keys()]));
   }
-  return keepFirstOfEachAction(helpful).map(({ guard }) => guard);
+  // Forcing the last step, such as a commit, always reaches the goal, and says nothing about the cause.
+  const enables = (first: Step, later: Step) =>
+    first.action !== later.action && ways.get(first)!.includes(later.action);
+  const isOnlyLater = (step: Step) =>
+    helpful.some((other) => enables(other, step) && !enables(step, other));
+  const isUndoneByLoop = (step: (typeof candidates)[number]) =>
+    ways.get(step)!.length === 0 &&
+    candidates.some(
+      (other) =>
+        identify(other) === identify(step) &&
+        JSON.stringify(other.guard.reads) !== JSON.stringify(step.guard.reads),
+    );
+  const causes = helpful.filter((step) => !isOnlyLater(step) && !isUndoneByLoop(step));
+  return keepFirstOfEachAction(causes).map(({ guard }) => guard);
 };
 
 /**
@@ -286,7 +311,7 @@ const listOmittedSteps = (
     .filter((name) => spec.actions[name].when === false)
     // Such an action may use variables or messages that this instance lacks.
     .flatMap((name) => ignoreSpecErrors(() => listEnabledSteps(name)) ?? []);
-  return keepFirstOfEachAction(selectHelpful(candidates)).map(({ action, args }) => ({
+  return keepFirstOfEachAction([...selectHelpful(candidates).keys()]).map(({ action, args }) => ({
     action: action.name,
     args: argumentsToJson(action, args),
     text: "when: false",

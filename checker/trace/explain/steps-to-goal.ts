@@ -56,11 +56,18 @@ export const selectStepsToGoal = <Candidate extends FirstStep>(
   model: Model,
   candidates: readonly Candidate[],
   isGoal: (state: PlainState) => boolean,
-): Candidate[] => {
+): Candidate[] => [...findWaysToGoal(model, candidates, isGoal).keys()];
+
+/** Like `selectStepsToGoal`, with the actions that follow each candidate on its way. */
+export const findWaysToGoal = <Candidate extends FirstStep>(
+  model: Model,
+  candidates: readonly Candidate[],
+  isGoal: (state: PlainState) => boolean,
+): Map<Candidate, readonly ModelAction[]> => {
   try {
     return runWithWatchdog(() => searchForGoal(model, candidates, isGoal), MAX_SEARCH_MS);
   } catch (error) {
-    if (error instanceof WatchdogTimeout || error instanceof Suspended) return [];
+    if (error instanceof WatchdogTimeout || error instanceof Suspended) return new Map();
     throw error;
   }
 };
@@ -69,20 +76,21 @@ const searchForGoal = <Candidate extends FirstStep>(
   model: Model,
   candidates: readonly Candidate[],
   isGoal: (state: PlainState) => boolean,
-): Candidate[] => {
+): Map<Candidate, readonly ModelAction[]> => {
   const getKey = (state: PlainState) => getStateKey(model.variables, state);
   const visited = new Set([...new Set(candidates.map(({ before }) => before))].map(getKey));
   const queue: Path<Candidate>[] = [];
-  const found = new Set<Candidate>();
+  const found = new Map<Candidate, readonly ModelAction[]>();
   let callsLeft = MAX_GUARD_CALLS;
   const take = (origin: Candidate, actions: readonly ModelAction[], step: Step): void => {
     // A path that needs the action of a nearer, enabled candidate is only a detour.
-    if ([...found].some((one) => actions.includes(one.action) && isEnabled(model, one))) return;
+    if ([...found.keys()].some((one) => actions.includes(one.action) && isEnabled(model, one)))
+      return;
     callsLeft -= GUARD_CALLS_PER_EFFECT;
     const state = callsLeft > 0 ? forceStep(model, step) : undefined;
     if (state === undefined) return;
     const key = getKey(state);
-    if (ignoreSpecErrors(() => isGoal(state))) found.add(origin);
+    if (ignoreSpecErrors(() => isGoal(state))) found.set(origin, found.get(origin) ?? actions);
     else if (!visited.has(key)) queue.push({ origin, actions, state });
     visited.add(key);
   };
@@ -99,5 +107,5 @@ const searchForGoal = <Candidate extends FirstStep>(
       }
     });
   }
-  return [...found];
+  return found;
 };

@@ -81,7 +81,6 @@ const listEdits = (text: string) =>
   [SKIP_COPIES, KEEP_NEWEST].filter((code) => text.includes(code));
 
 describe.for([
-  { name: "an overflow", design: { atMost: 2, overflows: true }, options: {}, sign: "is full" },
   { name: "a loop in a full network", design: { atMost: 1 }, options: {}, sign: "artefact" },
   {
     name: "a limit",
@@ -102,6 +101,15 @@ describe.for([
       /^verified /m,
     );
   });
+});
+
+test("an overflow says to raise atMost, and points to the edits only if messages have piled up", async () => {
+  const listAdvice = async (design: Design) =>
+    /is full: .*?\. (.*)/.exec(await report(design))?.[1];
+  expect(await listAdvice({ code: SEND, atMost: 2, overflows: true })).toMatch(
+    /^Raise atMost\. If retries .* see \S+retries.md#keep-messages-from-piling-up$/,
+  );
+  expect(await listAdvice({ code: KEEP_NEWEST, atMost: 1, overflows: true })).toBe("Raise atMost.");
 });
 
 test("a design that gets stuck is still violated with only the newest messages", async () => {

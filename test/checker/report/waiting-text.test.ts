@@ -112,12 +112,30 @@ test("a report names a step that the loop takes only when it does not help", asy
   expect(text).not.toContain("never taken");
 });
 
-test("a report quotes only the guards that block the goal, with their values", async () => {
+test("a report quotes the guard that blocks the goal, and none that its step would make true", async () => {
   const { why, text } = await checkServer({ restart: { guard: () => false } });
-  expect(why.blocked?.map(({ action }) => action)).toEqual(["answer", "restart"]);
-  expect(text).toMatch(/blocked by\n +answer\(\) is disabled: up: .*\n +s.isUp is false/);
+  expect(why.blocked?.map(({ action }) => action)).toEqual(["restart"]);
+  expect(text).toMatch(/blocked by\n +restart\(\) is disabled: /);
   expect(text).not.toContain("dim");
   expect(why.refused).toHaveLength(3);
+});
+
+test("a report does not blame the last step for a loop that keeps undoing the work before it", async () => {
+  const download = spec({
+    name: "download",
+    state: { chunks: range(0, 2), isDone: boolean },
+    init: { chunks: 0, isDone: false },
+    actions: {
+      fetch: { guard: (s) => s.chunks < 1, effect: (s) => void s.chunks++ },
+      startOver: { guard: (s) => s.chunks === 1, effect: (s) => void (s.chunks = 0) },
+      finish: { guard: (s) => s.chunks === 2, effect: (s) => void (s.isDone = true) },
+    },
+    assumeProgress: true,
+    liveness: { ends: eventually((s) => s.isDone) },
+  });
+  const result = await checkQuickly(instance(() => download, {}));
+  expect(result.verdict).toBe("violated");
+  expect(resultText(result)).not.toContain("blocked by");
 });
 
 test("an effect that throws without its guard does not spoil the report", async () => {

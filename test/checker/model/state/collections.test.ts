@@ -191,13 +191,13 @@ describe("a bag", () => {
     ]);
   });
 
-  test("advises against sending copies only if an overflow involves equal messages", () => {
+  test("points to the advice on retries only if an overflow involves equal messages", () => {
     const send = (message: ReturnType<typeof ping>) => () =>
       applyEdit(createPlainBag(bagSchema(), [], "network"), (draft) => {
         for (const one of [ping(0, 1), ping(1, 0), ping(2, 0), message]) draft.send(one);
       });
-    expect(send(ping(0, 1))).toThrow("if (!s.network.has(message)) s.network.send(message);");
-    expect(send(ping(0, 2))).toThrow(/Raise atMost\. .* starve a sender\.$/);
+    expect(send(ping(0, 1))).toThrow("retries.md#keep-messages-from-piling-up");
+    expect(send(ping(0, 2))).toThrow(/Raise atMost\.$/);
   });
 
   test("rejects overflow unless it is loseNewest, and rejects absent or invalid messages", () => {
@@ -208,7 +208,7 @@ describe("a bag", () => {
         draft.send(ping(2, 0));
       });
     expect(() => fill()).toThrow(
-      "network is full: Ping(from=p3, to=p1) would be one more than the 3 that can be in flight. Raise atMost, unless retries or heartbeats would fill any network.",
+      "network is full: Ping(from=p3, to=p1) would be one more than the 3 that can be in flight. Raise atMost. If retries or heartbeats fill any size, see",
     );
     expect([...fill("loseNewest").entries()]).toEqual([
       [ping(0, 1), 2],
