@@ -36,6 +36,8 @@ export type LoadModule = (path: string, cwd: string) => Promise<Readonly<Record<
 export interface OptionRow<T> {
   readonly flags: string;
   readonly description: string;
+  /** For a switch: the help text of its `--no-…` form, if it has one. */
+  readonly negation?: string;
   readonly parse?: (text: string, before: T | undefined) => NonNullable<T>;
 }
 
@@ -75,10 +77,12 @@ export const addOptions = <F>(command: Command, table: OptionTable<F>): Command 
   return command;
 };
 
-const addOption = <T>(command: Command, { flags, description, parse }: OptionRow<T>): Command =>
-  parse === undefined
-    ? command.option(flags, description)
-    : command.option<T | undefined>(flags, description, parse);
+const addOption = <T>(command: Command, row: OptionRow<T>): void => {
+  const { flags, description, negation, parse } = row;
+  if (parse === undefined) command.option(flags, description);
+  else command.option<T | undefined>(flags, description, parse);
+  if (negation !== undefined) command.option(flags.replace("--", "--no-"), negation);
+};
 
 /** Adds a flag for each field of a schema. `parseFlags` parses the values later. */
 export const addFields = (command: Command, fields: FieldTypes): Command => {

@@ -13,7 +13,7 @@ export interface TlsFlags {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsCa?: string;
-  readonly tlsRequireRoles?: true;
+  readonly tlsRequireRoles?: boolean;
 }
 interface ClusterFlags extends CommonFlags, TlsFlags {
   readonly cluster?: string;
@@ -24,6 +24,7 @@ export interface RunFlags extends ClusterFlags {
   readonly listen?: string;
   readonly data?: string;
   readonly initialise?: true;
+  readonly insecure?: true;
   readonly metrics?: number;
 }
 export type StatusFlags = Pick<
@@ -102,7 +103,8 @@ export const tlsOptions: OptionTable<TlsFlags> = {
   },
   tlsRequireRoles: {
     flags: "--tls-require-roles",
-    description: "refuse certificates that have no role; by default they may do everything",
+    description: "refuse certificates that have no role (the default)",
+    negation: "let certificates that have no role do everything",
   },
 };
 
@@ -135,6 +137,11 @@ export const runOptions: OptionTable<RunFlags> = {
   initialise: {
     flags: "--initialise",
     description: "create the data folder; only for a node that has never run before",
+  },
+  insecure: {
+    flags: "--insecure",
+    description:
+      "serve other machines without certificates; anyone who can connect may read and change all data",
   },
   metrics: {
     flags: "--metrics <port>",

@@ -122,11 +122,11 @@ export const parseTlsFlags = ({
   tlsRequireRoles: requireRoles,
 }: TlsFlags): { readonly tls?: TlsOptions } => {
   if (cert !== undefined && key !== undefined && ca !== undefined)
-    return { tls: { cert, key, ca, ...(requireRoles && { requireRoles }) } };
+    return { tls: { cert, key, ca, requireRoles } };
   const missing = Object.entries({ cert, key, ca }).flatMap(([part, file]) =>
     file === undefined ? [`--${TLS_FLAG_NAMES[part as keyof typeof TLS_FLAG_NAMES]}`] : [],
   );
-  if (missing.length === 3 && !requireRoles) return {};
+  if (missing.length === 3 && requireRoles === undefined) return {};
   throw new SpecError(
     `missing ${missing.join(" and ")}; TLS needs all of --tls-cert, --tls-key and --tls-ca`,
   );

@@ -55,11 +55,11 @@ export const createReadinessTracker = (peers: readonly NodeId[], listener: Readi
 export const serve = async <P extends Protocol>(
   options: RunOptions<P>,
   settings: FixedSettings,
-  flags: Pick<RunFlags, "metrics" | keyof TlsFlags>,
+  flags: Pick<RunFlags, "metrics" | "insecure" | keyof TlsFlags>,
   onStarted: (node: RunningNode<P>) => void = () => undefined,
 ): Promise<number> => {
   const { core, self, data, peers, isJoining = false } = options;
-  const { metrics } = flags;
+  const { metrics, insecure } = flags;
   const security = loadTlsFiles(flags);
   checkFixedSettings(data, settings);
   let address: string | undefined;
@@ -97,7 +97,7 @@ export const serve = async <P extends Protocol>(
       ? `--replace needs an empty folder, but ${data} holds a log. If it is an old copy, move it away. If the node was already ` +
         "started with --replace on this folder, omit the flag."
       : explainStartError(error, core.ifLost ?? (core.replacing && REPLACE_ADVICE));
-  const status = await runNode<P>({ ...options, security, onEvent, explain }, (node) => {
+  const status = await runNode<P>({ ...options, security, insecure, onEvent, explain }, (node) => {
     tuneForServing();
     if (metrics !== undefined)
       void startMetrics(node, metrics).then(() => {

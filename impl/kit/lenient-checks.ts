@@ -1,7 +1,9 @@
 // Validation for a protocol that gained fields without a new version. Unlike the kit's strict
 // checks, these accept undeclared fields.
+
 import { z } from "zod";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
+import { rejectUnknownOptions } from "../runtime/unknown-options.ts";
 import { createCalls } from "./client.ts";
 import { formatIssues, type Schema, unionOf } from "./schema.ts";
 
@@ -32,16 +34,20 @@ export const createLenientChecks = (schema: Pick<Schema, "messages" | "commands"
     isMessage: (value: unknown): boolean => messages.safeParse(value).success,
     isResult: (value: unknown): boolean => results.safeParse(value).success,
     /**
-     * Creates a method per command. A node rejects a bad one without details, so this adds them.
+     * Creates a method per command. A node ignores a misspelt field, and rejects a bad command without
+     * details, so these methods check both.
      */
     calls: (request: (command: never) => Promise<unknown>): object =>
-      createCalls({ schema }, (command) =>
-        request(command as never).catch((error: unknown) => {
+      createCalls({ schema }, async (command, options) => {
+        const { type, ...fields } = command;
+        rejectUnknownOptions(fields, Object.keys(schema.commands[type]));
+        rejectUnknownOptions(options, []);
+        return request(command as never).catch((error: unknown) => {
           const why = malformed(command);
           const isRefused =
             why !== undefined && error instanceof RequestFailed && error.outcome === "not-sent";
           throw isRefused ? new RequestFailed(error.seq, "refused", why) : error;
-        }),
-      ),
+        });
+      }),
   };
 };

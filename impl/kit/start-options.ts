@@ -14,6 +14,7 @@ export const COMMON_OPTION_NAMES: readonly string[] = [
   "join",
   "timeoutMs",
   "tls",
+  "insecure",
   "log",
   "logger",
 ];
@@ -28,7 +29,7 @@ export const START_OPTION_NAMES: readonly string[] = [
   "evictSessions",
 ];
 
-/** Keeps only the options of `start`, for a caller that has already warned of unknown ones. */
+/** Keeps only the options of `start`, for a caller that has others too. */
 export const pickStartOptions = <T extends object>(options: T): T =>
   Object.fromEntries(START_OPTION_NAMES.map((name) => [name, options[name as keyof T]])) as T;
 

@@ -1,8 +1,10 @@
 // The disk interface under a RAID array, and its implementation with files. Tests substitute disks
 // that fail and that lose unsynced writes.
+
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { requireSupportedPlatform } from "../runtime/platform.ts";
+import { PRIVATE_FILE_MODE, restrictToOwner } from "../runtime/wal/private-files.ts";
 import { realFiles, syncData, writeFully } from "../runtime/wal/real-files.ts";
 
 export interface Disk {
@@ -23,12 +25,14 @@ export interface Disks {
 export const fileDisks: Disks = {
   create: async (path) => {
     requireSupportedPlatform("RAID over files");
-    const handle = await open(path, "w+");
+    await restrictToOwner(path);
+    const handle = await open(path, "w+", PRIVATE_FILE_MODE);
     await realFiles.syncFolder(dirname(path));
     return wrapFileHandle(handle);
   },
   open: async (path) => {
     try {
+      await restrictToOwner(path);
       return wrapFileHandle(await open(path, "r+"));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;

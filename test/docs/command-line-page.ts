@@ -168,7 +168,7 @@ const formatProtocols = async (): Promise<string> => {
     markdownTable(["Protocol", "What `run` starts", "Requests of `ask`"], rows),
     "## Options of every node",
     formatOptions(findSharedOptions(nodes), ["run"], new Map()),
-    "Without certificates, traffic is not encrypted, and anyone who can reach a node can read and change everything. In that case use only loopback or a private network.",
+    "A node needs [certificates](../how-to/operations.md#certificates), or `--insecure`, to listen at an address that other machines can reach.",
   ]);
 };
 

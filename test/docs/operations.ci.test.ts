@@ -22,7 +22,6 @@ test("the openssl commands create certificates with the documented roles", async
     cert: join(cwd, `${name}.pem`),
     key: join(cwd, `${name}.key`),
     ca: join(cwd, "ca.pem"),
-    requireRoles: true,
   });
   const isAuthority = (name: string) => new X509Certificate(readFileSync(tlsOf(name).cert)).ca;
   expect(["ca", "a", "admin", "app"].filter(isAuthority)).toEqual(["ca"]);

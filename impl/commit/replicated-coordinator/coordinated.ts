@@ -1,9 +1,10 @@
 // Drives two-phase commit over resource managers, and logs each step in the replicated coordinator
 // (coordinator.ts). The driver is stateless: if its process dies, any other can finish its work.
+
 import type { Calls } from "../../kit/client.ts";
 import type { Logger } from "../../kit/logger.ts";
 import type { MachineSchema } from "../../kit/state-machine.ts";
-import { describeUnknownOptions } from "../../kit/unknown-options.ts";
+import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import {
   ManagerAdapter,
   type Report,
@@ -78,20 +79,6 @@ const createAdapter = (
   return new ManagerAdapter(manager, { title, ownNames: OWN_NAMES, report, timeoutMs });
 };
 
-/** Returns a function that warns of unknown options. It does not repeat a warning. */
-const createOptionCheck = ({ logger }: CoordinatedOptions) => {
-  const warnings = new Set<string>();
-  return (caller: string, options: object, names: readonly string[]): void => {
-    for (const problem of describeUnknownOptions(options, { names })) {
-      const text = `${caller}: ${problem}`;
-      if (warnings.has(text)) continue;
-      warnings.add(text);
-      if (logger) logger.warn({}, text);
-      else process.stderr.write(`quorate: WARNING: ${text}\n`);
-    }
-  };
-};
-
 const collectRejections = (settled: readonly PromiseSettledResult<unknown>[]): unknown[] =>
   settled.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
 
@@ -118,8 +105,7 @@ export const coordinated = <Name extends string>(
   managers: Readonly<Record<Name, ResourceManager>>,
   options: CoordinatedOptions = {},
 ): Coordinated<Name> => {
-  const warnOfUnknownOptions = createOptionCheck(options);
-  warnOfUnknownOptions("coordinated", options, ["resourceTimeoutMs", "logger"]);
+  rejectUnknownOptions(options, ["resourceTimeoutMs", "logger"]);
   const adapters = new Map<Name, ManagerAdapter>();
   const getAdapter = (name: Name): ManagerAdapter => {
     const adapter = adapters.get(name) ?? createAdapter(name, managers[name], options);
@@ -189,7 +175,7 @@ export const coordinated = <Name extends string>(
 
   return {
     transaction: async (work, transactionOptions = {}) => {
-      warnOfUnknownOptions("transaction", transactionOptions, ["patienceMs"]);
+      rejectUnknownOptions(transactionOptions, ["patienceMs"]);
       const { patienceMs } = transactionOptions;
       const participants = Object.keys(work) as Name[];
       const unknownName = participants.find((name) => !Object.hasOwn(managers, name));

@@ -91,7 +91,7 @@ const inherited = z
 const presumed = z.enum(PRESUMED, {
   error: ({ input }) => `${JSON.stringify(input)} is not one of ${PRESUMED.join(", ")}`,
 });
-const milliseconds = z.object({
+const milliseconds = z.strictObject({
   /** How long the coordinator waits for votes. */
   votes: intervalSetting(500, 1_000),
   /** How long the coordinator waits before it resends an unacknowledged decision. */
@@ -101,7 +101,7 @@ const milliseconds = z.object({
   /** How long a store in doubt waits before each inquiry. */
   inDoubt: intervalSetting(300, 600),
 });
-const limits = z.object({
+const limits = z.strictObject({
   /** The maximum length of an account name or a transfer id, in UTF-16 units. */
   name: wholeNumber(1).default(256),
   /** The maximum number of transactions that the coordinator runs at once. */

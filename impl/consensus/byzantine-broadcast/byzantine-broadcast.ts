@@ -12,7 +12,7 @@
  *             75(2), 1987.
  * Spec:       specs/consensus/byzantine-broadcast/byzantine-broadcast.ts, with the same names.
  * Simplified: Delivered values are never deleted. Nodes are identified by their connections, so
- *             only mutual TLS keeps a faulty node from impersonating others.
+ *             only a certificate for each name keeps a faulty node from impersonating others.
  */
 import { dictionary, interval, name, node, text } from "../../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../../kit/protocol.ts";

@@ -1,11 +1,13 @@
 // The client of the hash-partitioned store. It sends each request to the owner of the key's slot.
 // Its slot table may be out of date, in which case the nodes redirect it.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CommandInput } from "../../kit/client.ts";
 import { type Client, type ClientOptions, connect } from "../../kit/client.ts";
 import { node, z } from "../../kit/fields.ts";
 import { formatIssues, type Union } from "../../kit/schema.ts";
 import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
+import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
 import { type hashPartitioningSchema, rowCommands, slot, slotOf } from "./schema.ts";
 
@@ -100,8 +102,12 @@ export const connectRouter = (options: ClientOptions): Router => {
   };
 
   // `String` only keeps hashing from throwing. The node rejects a key that is not a string.
-  const byKey = (type: keyof typeof rowCommands) => (fields: { readonly key: string }) =>
-    route(slotOf(String(fields.key)), type, fields) as never;
+  const byKey =
+    (type: keyof typeof rowCommands) =>
+    async (fields: { readonly key: string }, callOptions?: object): Promise<never> => {
+      rejectUnknownOptions(callOptions, []);
+      return route(slotOf(String(fields.key)), type, fields) as never;
+    };
 
   return {
     get: byKey("get"),

@@ -1,11 +1,12 @@
 // The quorum store's API for programs: run a node in this process, or connect to remote nodes.
+
 import { type ClientOptions, connect } from "../../kit/client.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
-import { pickStartOptions, START_OPTION_NAMES, warnOfMistakes } from "../../kit/start-options.ts";
+import { START_OPTION_NAMES } from "../../kit/start-options.ts";
 import { withStateView } from "../../kit/state-view.ts";
-import { describeUnknownOptions, describeUnknownSettings } from "../../kit/unknown-options.ts";
 import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
+import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { type QuorumStoreConfig, type QuorumStoreOptions, quorumStoreConfig } from "./config.ts";
 import type { QuorumStore } from "./protocol.ts";
 import type { Command, Result } from "./schema.ts";
@@ -55,15 +56,9 @@ export interface StartedStore extends Store, NodeHandle<QuorumStore> {}
  * system error if the node cannot start.
  */
 export const startStore = async (options: StoreOptions): Promise<StartedStore> => {
-  const defaults = quorumStoreConfig({ nodes: ["a"] });
-  warnOfMistakes(options, [
-    ...describeUnknownOptions(options, {
-      names: START_OPTION_NAMES,
-      configNames: Object.keys(defaults),
-    }),
-    ...describeUnknownSettings(options.config, defaults),
-  ]);
-  const { node } = await start(store, pickStartOptions<CommonStartOptions>(options));
+  const configNames = Object.keys(quorumStoreConfig({ nodes: ["a"] }));
+  rejectUnknownOptions(options, START_OPTION_NAMES, { configNames });
+  const { node } = await start(store, options as CommonStartOptions);
   return {
     ...createStoreClient((command) => node.request(command, options.timeoutMs), node.stop),
     ...createNodeHandle(withStateView(node, flattenState)),

@@ -54,13 +54,13 @@ const readRepair = z
   .optional()
   .describe("whether to send the value to replicas that lack it");
 
-const retry = z.object({
+const retry = z.strictObject({
   /** How long to wait for replies before a retry. */
   milliseconds: intervalSetting(150, 300),
   /** How often each of an operation's two phases is retried before the operation fails. */
   times: wholeNumber(0).default(4),
 });
-const limits = z.object({
+const limits = z.strictObject({
   /** Maximum length in UTF-16 units, as for `value`. */
   key: wholeNumber(1).default(256),
   value: wholeNumber(1).default(65_536),

@@ -1,4 +1,5 @@
 // Creates the data folder of a restored node. The node refuses to start until all of it is written.
+
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { BackupError } from "../backup-error.ts";
@@ -12,6 +13,7 @@ import {
 import { type FixedSettings, saveSettings } from "../server/settings.ts";
 import type { LogOwner } from "../wal/metadata.ts";
 import { openLog } from "../wal/open-log.ts";
+import { PRIVATE_FILE_MODE } from "../wal/private-files.ts";
 import { realFiles } from "../wal/real-files.ts";
 
 export interface RestoredFolder {
@@ -41,7 +43,11 @@ export const writeFolder = async (data: string, folder: RestoredFolder): Promise
   await requireEmptyFolder(data);
   await realFiles.makeFolder(data);
   // Creating this file fails if another restore has begun here, whose files must not be removed.
-  await writeFile(join(data, ORIGIN_FILE), UNFINISHED_RESTORE, { flag: "wx", flush: true });
+  await writeFile(join(data, ORIGIN_FILE), UNFINISHED_RESTORE, {
+    flag: "wx",
+    flush: true,
+    mode: PRIVATE_FILE_MODE,
+  });
   await realFiles.syncFolder(data);
   const { log } = await openLog(data, { ...folder.owner, initialise: true }).catch(
     async (error) => {

@@ -4,6 +4,7 @@
 // One file holds how far each node's log is known to have been durable, including this node's. It
 // is written without a sync, since losing an update only makes the check less strict. The other
 // holds this node's run history (see ../run-history.ts).
+
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { readFile, rename, writeFile } from "node:fs/promises";
@@ -11,6 +12,7 @@ import { join } from "node:path";
 import type { Lsn, NodeId } from "../core.ts";
 import { appendRun, isRunHistory, type RunHistory } from "../run-history.ts";
 import { replaceFile } from "../wal/files.ts";
+import { PRIVATE_FILE_MODE } from "../wal/private-files.ts";
 import { realFiles } from "../wal/real-files.ts";
 
 /** The highest durable record that is known of each incarnation. */
@@ -45,7 +47,9 @@ export const openLogProgress = (data: string): LogProgress => {
     while (isDirty) {
       isDirty = false;
       try {
-        await writeFile(`${file}.new`, JSON.stringify(Object.fromEntries(known)));
+        await writeFile(`${file}.new`, JSON.stringify(Object.fromEntries(known)), {
+          mode: PRIVATE_FILE_MODE,
+        });
         await rename(`${file}.new`, file);
       } catch {
         // The log reports a disk that is full or missing.

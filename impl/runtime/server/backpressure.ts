@@ -1,5 +1,6 @@
 // Slows senders down to the speed of the disk. Without this, inputs could arrive faster than their
 // records are written, and fill the memory.
+import { getUsableHeapBytes } from "../heap.ts";
 import type { Transport } from "../tcp/transport.ts";
 
 /** Pauses reading when the backlog exceeds a limit, and resumes at half of the limit. */
@@ -14,6 +15,7 @@ export interface Backpressure {
 
 const MAX_PENDING_RECORDS = 16_384;
 const MAX_PENDING_BYTES = 64 * 2 ** 20;
+const MAX_HEAP_RATIO = 1 / 8;
 
 // biome-ignore lint/suspicious/noExplicitAny: it does not matter what the transport carries.
 type PausableInput = Pick<Transport<any>, "pause" | "resume">;
@@ -21,7 +23,7 @@ type PausableInput = Pick<Transport<any>, "pause" | "resume">;
 export const createBackpressure = (
   input: PausableInput,
   maxRecords: number = MAX_PENDING_RECORDS,
-  maxBytes: number = MAX_PENDING_BYTES,
+  maxBytes: number = Math.min(MAX_PENDING_BYTES, MAX_HEAP_RATIO * getUsableHeapBytes()),
 ): Backpressure => {
   // The bytes of the inputs that the current sync covers, and of those that arrived after it began.
   let [syncingBytes, queuedBytes] = [0, 0];

@@ -51,6 +51,8 @@ export interface NodeOptions<P extends Protocol> {
   readonly upkeep?: LogUpkeep<P>;
   /** Mutual TLS for peers and clients. Without it, nothing is encrypted or authenticated. */
   readonly security?: TlsCredentials | undefined;
+  /** Lets a node without `security` listen at an address that other machines can reach. */
+  readonly insecure?: boolean | undefined;
   /** Intercepts incoming messages. It may pass each to `deliver`, or change, delay or drop it. */
   between?(
     deliver: (from: NodeId, message: P["message"]) => void,

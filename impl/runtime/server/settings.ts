@@ -1,9 +1,11 @@
 // Settings that must stay the same for the life of a node's log, though no record contains them.
 // They are saved beside the log at the first start, and compared at every later one.
+
 import { closeSync, constants, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
+import { PRIVATE_FILE_MODE } from "../wal/private-files.ts";
 
 /** Maps each option to its value, and to an explanation of why it must not change. */
 export type FixedSettings = Readonly<
@@ -59,9 +61,10 @@ export const saveSettings = (data: string, settings: FixedSettings): void => {
 
 /** Node's permission model disables `fsyncSync`, so there the write itself must sync. */
 const writeDurably = (path: string, text: string): void => {
-  if (!process.permission) return writeFileSync(path, text, { flush: true });
+  if (!process.permission)
+    return writeFileSync(path, text, { flush: true, mode: PRIVATE_FILE_MODE });
   const { O_CREAT, O_SYNC, O_TRUNC, O_WRONLY } = constants;
-  const file = openSync(path, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC);
+  const file = openSync(path, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, PRIVATE_FILE_MODE);
   try {
     writeFileSync(file, text);
   } finally {

@@ -1,4 +1,5 @@
-// Checks a certificate that OpenSSL has already verified: who issued it, and which role it has.
+// Checks a certificate that OpenSSL has already verified: who issued it, which role it has, and
+// which node it is for.
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, PeerCertificate } from "node:tls";
 
@@ -13,8 +14,15 @@ export type Role = (typeof ROLES)[number];
 /** A role is an organizational unit of the subject, such as `OU=quorate-client`. */
 const ROLE_PREFIX = "quorate-";
 
-/** The role of a certificate, or the reason why it is not trusted. */
-export type CertificateCheck = { readonly role: Role } | { readonly why: string };
+/** What a trusted certificate says about its holder. */
+export interface Holder {
+  readonly role: Role;
+  /** The common name of its subject. Only a certificate that is let in without a role has none. */
+  readonly name?: string;
+}
+
+/** The holder of a certificate, or the reason why it is not trusted. */
+export type CertificateCheck = Holder | { readonly why: string };
 
 /** Returns a function that checks certificates against the authorities in the PEM text `ca`. */
 export const createCertificateChecker = (
@@ -27,7 +35,7 @@ export const createCertificateChecker = (
   return (certificate) => {
     try {
       const why = checkIssuers(certificate, authorities);
-      return why === undefined ? readRole(certificate, requireRoles) : { why };
+      return why === undefined ? readHolder(certificate, requireRoles) : { why };
     } catch {
       // The chain comes from the other side, and must not be able to stop this process.
       return { why: "its chain cannot be read" };
@@ -39,14 +47,28 @@ export const createCertificateChecker = (
 export const describeMissingRole = (action: string, needed: Role, actual: Role): string =>
   `${action} needs a certificate with OU=${ROLE_PREFIX}${needed}, but this one has OU=${ROLE_PREFIX}${actual}`;
 
-const readRole = ({ subject }: PeerCertificate, requireRoles: boolean): CertificateCheck => {
+/**
+ * Returns why a certificate does not let its holder act as this node, if it does not. Otherwise one
+ * member could vote in the name of all others.
+ */
+export const checkNodeHolder = ({ role, name }: Holder, node: string): string | undefined => {
+  if (role !== "node") return describeMissingRole("acting as a peer", "node", role);
+  if (name === undefined || name === node) return undefined;
+  return `acting as node ${JSON.stringify(node)} needs a certificate with that name as its CN, but this one has ${JSON.stringify(name)}`;
+};
+
+/** Reads the subject of a certificate, without checking who issued it. */
+export const readHolder = (
+  { subject }: PeerCertificate,
+  requireRoles: boolean,
+): CertificateCheck => {
   const units = [subject?.OU ?? []]
     .flat()
     .map((unit) => unit.toLowerCase())
     .filter((unit) => unit.startsWith(ROLE_PREFIX));
   if (units.length === 0 && !requireRoles) return { role: "node" };
   const role = ROLES.find((name) => units.length === 1 && units[0] === ROLE_PREFIX + name);
-  if (role) return { role };
+  if (role) return { role, name: String(subject.CN ?? "") };
   const expected = ROLES.map((name) => `OU=${ROLE_PREFIX}${name}`).join(", ");
   return { why: `its subject must have exactly one of ${expected}` };
 };

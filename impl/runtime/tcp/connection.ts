@@ -28,6 +28,8 @@ export interface Connection {
 }
 
 export interface ConnectionEvents {
+  /** Whether a frame of this size may be read now. If not, reading stops until `onRoom` is called. */
+  admit?(payloadBytes: number, onRoom: () => void): boolean;
   /** Receives each frame except heartbeats. Throwing `Malformed` refuses the connection. */
   frame(frame: Frame): void;
   drained?(): void;
@@ -60,6 +62,7 @@ export const createConnection = (
   let phase: "hello" | "open" | "closing" = "hello";
   let reason: string | undefined;
   let [paused, wrote] = [false, false];
+  let awaitsRoom = false;
   // All frames written in one turn of the event loop go out in one system call.
   let buffered: Buffer[] = [];
   let bufferedBytes = 0;
@@ -111,9 +114,26 @@ export const createConnection = (
     if (progressBytes >= MIN_PROGRESS_BYTES) [progressBytes, partialBeats] = [0, 0];
     heardAt = performance.now();
     events.heard?.();
+    decoder.push(chunk);
+    readFrames();
+  };
+
+  const nextFrame = (): Frame | undefined => {
+    if (phase === "closing" || !decoder.partial) return undefined;
+    awaitsRoom = events.admit?.(decoder.nextPayloadBytes, onRoom) === false;
+    if (!awaitsRoom) return decoder.next();
+    socket.pause();
+    return undefined;
+  };
+
+  const onRoom = (): void => {
+    readFrames();
+    if (!paused && !awaitsRoom) socket.resume();
+  };
+
+  const readFrames = (): void => {
     try {
-      decoder.push(chunk);
-      for (let frame = decoder.next(); frame; frame = isOpen() ? decoder.next() : undefined) {
+      for (let frame = nextFrame(); frame; frame = nextFrame()) {
         partialBeats = 0;
         if (frame.type !== "beat") events.frame(frame);
         else if (frame.payload.length > 0) events.beat?.(frame.payload);
@@ -123,14 +143,13 @@ export const createConnection = (
       refuseAs("malformed", error.message);
     }
   };
-  const isOpen = () => phase !== "closing";
 
   const beat = (): void => {
     if (phase === "closing") return;
     ageBeats++;
     if (phase === "open" && !wrote && socket.writableLength === 0) write(HEARTBEAT);
     wrote = false;
-    if (paused) return;
+    if (paused || awaitsRoom) return;
     silentBeats++;
     partialBeats = decoder.partial ? partialBeats + 1 : 0;
     if (phase === "hello" && ageBeats >= limits.helloBeats)
@@ -178,7 +197,7 @@ export const createConnection = (
     },
     resume: () => {
       paused = false;
-      socket.resume();
+      if (!awaitsRoom) socket.resume();
     },
     get unsent() {
       return socket.writableLength + bufferedBytes;

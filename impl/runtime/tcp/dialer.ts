@@ -1,5 +1,6 @@
 // Keeps one outgoing connection open. It tries addresses in turn, exchanges hellos, and reconnects
 // with exponential backoff. Peer links and clients both use it.
+import { createRefusal } from "../identity/refusal.ts";
 import { type Address, formatAddress } from "./address.ts";
 import { type Connection, createConnection } from "./connection.ts";
 import { trackSocket } from "./descriptors.ts";
@@ -7,7 +8,7 @@ import { encodeFrame, type Frame, Malformed } from "./frame.ts";
 import { decodeNodeHello, encodeHello, type Hello, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
 import { decodeRefusal, type Refusal } from "./refusal.ts";
-import { openSocket, type TlsCredentials } from "./tls.ts";
+import { checkAnsweringNode, openSocket, type TlsCredentials } from "./tls.ts";
 
 /** The time that Node.js by default gives each IP address of a host name. */
 const MIN_ATTEMPT_TIMEOUT_MS = 250;
@@ -129,7 +130,12 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
     };
 
     const checkAnswer = (answer: NodeHello): void => {
-      const checked = options.check(answer);
+      const { security, hello } = options;
+      const why =
+        security && hello.role === "node"
+          ? checkAnsweringNode(socket, security, answer.node)
+          : undefined;
+      const checked = why === undefined ? options.check(answer) : createRefusal("untrusted", why);
       // Stay synchronous if possible, because a reply may follow the hello in the same packet.
       if (checked instanceof Promise) void checked.then(admit);
       else admit(checked);
@@ -149,40 +155,36 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
       options.opened(connection, address);
     };
 
-    const connection = createConnection(
-      trackSocket(openSocket({ ...address, ...family }, options.security)),
-      limits,
-      {
-        frame: (frame) => {
-          if (frame.type === "refusal") {
-            refusal = decodeRefusal(frame.payload);
-            connection.close(`refused: ${refusal.why}`);
-          } else if (frame.type === "hello") {
-            if (hasHello) throw new Malformed("a second hello");
-            hasHello = true;
-            checkAnswer(decodeNodeHello(frame.payload));
-          } else if (openedAt === undefined)
-            throw new Malformed(`a ${frame.type} before the hello`);
-          else options.frame(frame);
-        },
-        drained: () => options.drained?.(),
-        heard: () => options.heard?.(),
-        closed: (why) => {
-          current = undefined;
-          if (takesTurns && openedAt === undefined) addHandshakes(address, -1);
-          // Only a connection that lasted resets the backoff. A short one may be refused again at
-          // once.
-          if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1])
-            failures = 0;
-          failures++;
-          if (openedAt !== undefined) options.lost(why, refusal);
-          // An attempt that this side abandoned is not a failure of the other side.
-          else if (!onStopped)
-            options.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
-          scheduleAttempt(addresses.length, refusal !== undefined && refusal.code !== "late");
-        },
+    const socket = trackSocket(openSocket({ ...address, ...family }, options.security));
+    const connection = createConnection(socket, limits, {
+      frame: (frame) => {
+        if (frame.type === "refusal") {
+          refusal = decodeRefusal(frame.payload);
+          connection.close(`refused: ${refusal.why}`);
+        } else if (frame.type === "hello") {
+          if (hasHello) throw new Malformed("a second hello");
+          hasHello = true;
+          checkAnswer(decodeNodeHello(frame.payload));
+        } else if (openedAt === undefined) throw new Malformed(`a ${frame.type} before the hello`);
+        else options.frame(frame);
       },
-    );
+      drained: () => options.drained?.(),
+      heard: () => options.heard?.(),
+      closed: (why) => {
+        current = undefined;
+        if (takesTurns && openedAt === undefined) addHandshakes(address, -1);
+        // Only a connection that lasted resets the backoff. A short one may be refused again at
+        // once.
+        if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1])
+          failures = 0;
+        failures++;
+        if (openedAt !== undefined) options.lost(why, refusal);
+        // An attempt that this side abandoned is not a failure of the other side.
+        else if (!onStopped)
+          options.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
+        scheduleAttempt(addresses.length, refusal !== undefined && refusal.code !== "late");
+      },
+    });
     current = connection;
     connection.write(encodeFrame("hello", encodeHello(options.hello)));
   };

@@ -102,6 +102,8 @@ export interface FrameDecoder {
   allow(payloadBytes: number): void;
   /** Whether an incomplete frame is buffered. */
   readonly partial: boolean;
+  /** The payload size that the next frame declares, or 0 if that is unknown or not allowed. */
+  readonly nextPayloadBytes: number;
 }
 
 const MIN_BUFFER_BYTES = 1024;
@@ -143,7 +145,13 @@ export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
     if (bufferedBytes() < PREFIX_BYTES + length) return undefined;
     const first = start;
     start += PREFIX_BYTES + length;
-    return decodeFrame(buffer, first, start, view);
+    const frame = decodeFrame(buffer, first, start, view);
+    // Otherwise each idle client would keep the buffer of its last large request.
+    if (bufferedBytes() === 0 && buffer.length > MAX_REUSED_BUFFER_BYTES) {
+      [buffer, start, end] = [Buffer.alloc(0), 0, 0];
+      view = toDataView(buffer);
+    }
+    return frame;
   };
 
   return {
@@ -154,6 +162,10 @@ export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
     },
     get partial() {
       return bufferedBytes() > 0;
+    },
+    get nextPayloadBytes() {
+      const bytes = bufferedBytes() < 4 ? 0 : view.getUint32(start) - TAG_BYTES;
+      return bytes > maxPayloadBytes ? 0 : Math.max(0, bytes);
     },
   };
 };

@@ -65,6 +65,12 @@ export const DEFAULT_LIMITS: Limits = {
   lingerMs: 500,
 };
 
+export const LIMIT_NAMES: readonly string[] = [
+  ...Object.keys(DEFAULT_LIMITS),
+  "messageBytes",
+  "repeatBytes",
+];
+
 /** For nodes that send their whole state. It must fit in a log record, which is at most 256 MiB. */
 export const LONG_MESSAGES: Partial<Limits> = { messageBytes: 250 * MiB };
 

@@ -5,7 +5,7 @@ import type { Refusal } from "./refusal.ts";
 /** A change in a node's connections, or a message that could not be delivered. */
 export type TransportEvent =
   | { readonly kind: "listening"; readonly address: string }
-  /** The node is reachable from other machines and does not use TLS. */
+  /** The node is reachable from other machines and does not use TLS, as `insecure` allows. */
   | { readonly kind: "unprotected"; readonly address: string }
   | { readonly kind: "connected"; readonly peer: NodeId; readonly address: string }
   | { readonly kind: "disconnected"; readonly peer: NodeId; readonly why: string }

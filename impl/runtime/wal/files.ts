@@ -21,6 +21,8 @@ export interface Files {
    * been interrupted.
    */
   makeFolder(folder: string): Promise<void>;
+  /** Keeps other users from a folder and its entries. What is created here is private already. */
+  restrictToOwner?(folder: string): Promise<void>;
   /** Returns the bytes that can still be written to the folder's disk. */
   freeBytes?(folder: string): Promise<number>;
 }

@@ -5,8 +5,10 @@
 // (lock.ts), reads the segments and repairs a torn tail (recover.ts, read-segment.ts), and may free
 // the space of useless records (rewrite-tail.ts). It returns a `Log` (log.ts), which batches records
 // for the segment writer (writer.ts). Apart from the lock, all I/O goes through files.ts.
+
 import type { Durable, Lsn, Protocol } from "../core.ts";
 import { requireSupportedPlatform } from "../platform.ts";
+import { listOptionNames, rejectUnknownOptions } from "../unknown-options.ts";
 import {
   type DirectoryListing,
   initialiseDirectory,
@@ -61,6 +63,21 @@ export interface LogOptions extends LogOwner {
   ): ReadonlyMap<number, Protocol["record"]>;
 }
 
+const OPTION_NAMES = listOptionNames<LogOptions>({
+  cluster: true,
+  node: true,
+  protocol: true,
+  version: true,
+  opens: true,
+  initialise: true,
+  replace: true,
+  reached: true,
+  segmentBytes: true,
+  aheadBytes: true,
+  prepareRecord: true,
+  findReplacements: true,
+});
+
 /** The result of `openLog`. */
 export interface OpenedLog<P extends Protocol> {
   /** The open log, ready for appending. */
@@ -88,6 +105,7 @@ export const openLog = async <P extends Protocol>(
   options: LogOptions,
   environment: LogEnvironment = realEnvironment,
 ): Promise<OpenedLog<P>> => {
+  rejectUnknownOptions(options, OPTION_NAMES);
   if (environment === realEnvironment) requireSupportedPlatform("A node");
   try {
     return await lockAndOpen(directory, options, environment);
@@ -125,6 +143,7 @@ const openLocked = async <P extends Protocol>(
   lock: Lock,
 ): Promise<OpenedLog<P>> => {
   const before = await inspectDirectory(files, directory, options);
+  await files.restrictToOwner?.(directory);
   for (const path of before.listing.unfinished) await files.remove(path);
   const identity =
     before.identity ?? (await initialiseDirectory(files, directory, options, before.listing));

@@ -1,11 +1,17 @@
 // The database's API for programs: run a node in this process, or connect to remote nodes.
-import { type ClientOptions, type CommandInput, connect } from "../../kit/client.ts";
+
+import {
+  CLIENT_OPTION_NAMES,
+  type ClientOptions,
+  type CommandInput,
+  connect,
+} from "../../kit/client.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { pickStartOptions, START_OPTION_NAMES, warnOfMistakes } from "../../kit/start-options.ts";
 import type { SessionOptions } from "../../kit/supervisor/session-limit.ts";
-import { describeUnknownOptions } from "../../kit/unknown-options.ts";
 import type { Protocol } from "../../runtime/core.ts";
+import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { createGroupClient } from "./client/group-client.ts";
 import { type Database, openDatabase } from "./client/open.ts";
 import { database } from "./database.ts";
@@ -30,7 +36,7 @@ export const startDatabase = async (options: DatabaseOptions): Promise<RunningDa
   const fields = Object.keys(database.schema.config) as (keyof typeof options & string)[];
   // The database's settings are options of their own, so `config` would be ignored.
   const names = [...START_OPTION_NAMES.filter((name) => name !== "config"), ...fields];
-  warnOfMistakes(options, describeUnknownOptions(options, { names }));
+  rejectUnknownOptions(options, names);
   const config = Object.fromEntries(
     fields.flatMap((field) => (options[field] === undefined ? [] : [[field, options[field]]])),
   );
@@ -57,6 +63,7 @@ export interface ConnectOptions extends ClientOptions {
 
 /** Connects to the nodes of a running database. */
 export const connectDatabase = ({ isolation, ...options }: ConnectOptions): Database => {
+  rejectUnknownOptions(options, [...CLIENT_OPTION_NAMES, "isolation"]);
   const { close, ...calls } = connect(database, options);
   const groups = createGroupClient(({ type, ...fields }) => calls[type](fields as never));
   return openDatabase(groups, { close, isolation });

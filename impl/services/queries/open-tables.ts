@@ -5,9 +5,10 @@
 // (`relation.ts`) and measured (`measure.ts`). `plan.ts` estimates the bytes that each strategy
 // would move, and `split-query.ts` rewrites the query for joins at the sites. This file picks the
 // cheapest plan, and `run-plan.ts` runs it. `replicas.ts` says which copy of a table a site reads.
+
 import type { PGlite } from "@electric-sql/pglite";
 import type { SelectStmt } from "libpg-query";
-import { describeUnknownOptions } from "../../kit/unknown-options.ts";
+import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import type { Column } from "./analyze-query.ts";
 import { analyzeQuery, type Functions, parseQuery, type Query } from "./analyze-query.ts";
 import { explainMissingPlan } from "./explain-strategy.ts";
@@ -105,6 +106,7 @@ export const openTables = async (
   declared: TablesFile,
   options: OpenOptions = {},
 ): Promise<OpenTables> => {
+  rejectUnknownOptions(options, ["folder", "database"]);
   const file = parseTablesFile(declared);
   const tables = resolveTables(file);
   const sites = listTableSites(tables.values());
@@ -137,17 +139,8 @@ export const openTables = async (
       return result;
     });
 
-  const warnings = new Set<string>();
-  const warnOfUnknownOptions = (queryOptions: QueryOptions): void => {
-    for (const problem of describeUnknownOptions(queryOptions, { names: ["at", "strategy"] })) {
-      if (warnings.has(problem)) continue;
-      warnings.add(problem);
-      process.emitWarning(`query: ${problem}`, { code: "QUORATE_UNKNOWN_OPTION" });
-    }
-  };
-
   const choosePlan = async (sql: Sql, text: string, queryOptions: QueryOptions) => {
-    warnOfUnknownOptions(queryOptions);
+    rejectUnknownOptions(queryOptions, ["at", "strategy"]);
     const { at = sites[0], strategy } = queryOptions;
     if (!sites.includes(at))
       throw new QueryError(`there is no site ${at}; sites: ${sites.join(", ")}`);

@@ -1,7 +1,6 @@
-// Decides who may use the Redis port: passwords, and the warning about a port that is left open.
+// Decides who may use the Redis port: it checks passwords, and refuses to leave the port open.
 import { createHash, timingSafeEqual } from "node:crypto";
 import { type Address, formatAddress } from "../../runtime/tcp/address.ts";
-import { isLoopback } from "../../runtime/tcp/tls.ts";
 import { textToBytes } from "../../storage/key-value/binary-text.ts";
 import { CallError } from "../../storage/key-value/reply.ts";
 import type { ServerInfo, Session } from "./server-state.ts";
@@ -29,27 +28,45 @@ export const authenticate = (
 const digest = (bytes: Uint8Array): Buffer => createHash("sha256").update(bytes).digest();
 
 export interface PortProtection {
+  /** Whether other machines can reach the port. */
+  readonly isExposed: boolean;
   /** Whether clients need a password or a certificate. */
   readonly isAuthenticated: boolean;
   readonly isEncrypted: boolean;
   /** Whether the cluster's own connections use TLS. */
   readonly isClusterProtected: boolean;
+  /** Whether the operator trusts everyone who can reach the port. */
+  readonly insecure: boolean;
 }
 
-/** Returns a warning if the port is a weak spot. */
-export const describeExposure = (
+const ADD_AUTHENTICATION =
+  "Pass --redis-password-file or --redis-tls mutual, or `password` or `tls` in a program";
+const ALLOW_INSECURE =
+  "If you trust everyone who can reach this address, pass --insecure, or `insecure: true`";
+
+/**
+ * Returns a warning if the port may start, but is a weak spot.
+ * @throws RangeError if it is open to strangers, or undoes the protection of its cluster.
+ */
+export const checkProtection = (
   address: Address,
-  { isAuthenticated, isEncrypted, isClusterProtected }: PortProtection,
+  { isExposed, isAuthenticated, isEncrypted, isClusterProtected, insecure }: PortProtection,
 ): string | undefined => {
   const port = `the Redis port ${formatAddress(address)}`;
-  const isRemote = !isLoopback(address.host);
-  if (!isAuthenticated && (isClusterProtected || isRemote)) {
-    const context = isClusterProtected
-      ? "although the cluster uses TLS"
-      : "and can be reached from other machines";
-    return `${port} asks for neither a password nor a certificate, ${context}, so anyone who can connect can read and change all data`;
+  // An `insecure` that is left over from before the certificates must not keep this port open.
+  if (isClusterProtected && !isAuthenticated)
+    throw new RangeError(
+      `the cluster asks for certificates, but ${port} would serve the same data to anyone. ${ADD_AUTHENTICATION}`,
+    );
+  if (!isExposed || (isAuthenticated && isEncrypted)) return undefined;
+  if (!isAuthenticated) {
+    const risk = `other machines can reach ${port}, and anyone can read and change all data there`;
+    if (insecure) return risk;
+    throw new RangeError(`${risk}. ${ADD_AUTHENTICATION}. ${ALLOW_INSECURE}`);
   }
-  return isRemote && !isEncrypted
-    ? `${port} can be reached from other machines and does not use TLS, so its password and data are sent as plain text`
-    : undefined;
+  const risk = `${port} sends its password and data to other machines as plain text`;
+  if (insecure || !isClusterProtected) return risk;
+  throw new RangeError(
+    `the cluster uses TLS, but ${risk}. Pass --redis-tls server, or \`tls\` in a program. ${ALLOW_INSECURE}`,
+  );
 };

@@ -85,6 +85,11 @@ export class CommandReader {
     this.#maxBytes = max;
   }
 
+  /** The bytes that have arrived of an unfinished command, counting all of a skipped argument. */
+  get unfinishedBytes(): number {
+    return this.#cost + this.#bytes.length - this.#offset;
+  }
+
   /**
    * Yields the commands that these bytes complete. On a protocol error, it throws `NoCommand` after
    * yielding the earlier commands.
@@ -96,7 +101,7 @@ export class CommandReader {
         : Buffer.concat([this.#bytes.subarray(this.#offset), bytes]);
     this.#offset = 0;
     for (;;) {
-      if (!(this.#argsLeft === 0 ? this.#readHeader() : this.#readArgument())) return;
+      if (!(this.#argsLeft === 0 ? this.#readHeader() : this.#readArgument())) break;
       if (this.#argsLeft > 0 || this.#args.length + this.#cost === 0) continue;
       const [words, cost] = [this.#args, this.#cost];
       [this.#args, this.#cost] = [[], 0];
@@ -104,6 +109,9 @@ export class CommandReader {
         ? { words, cost }
         : { refused: `ERR the command has ${cost} bytes; the limit is ${this.#maxBytes}` };
     }
+    // Otherwise each idle client would keep the bytes of its last command.
+    if (this.#offset > 0)
+      [this.#bytes, this.#offset] = [Buffer.from(this.#bytes.subarray(this.#offset)), 0];
   }
 
   /** Reads an array header or a whole inline command. Returns false if it needs more bytes. */

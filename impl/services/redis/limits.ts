@@ -22,3 +22,10 @@ export const PROTOCOL_LIMITS = { words: MiB, wordBytes: 512 * MiB, lineBytes: 64
 
 /** The bytes that an argument takes in a request, in addition to its text. */
 export const ARGUMENT_OVERHEAD_BYTES = 5;
+
+/** The most that a client may hold before it has logged in, besides the length of the password. */
+export const MAX_UNAUTHENTICATED_BYTES = 4_096;
+
+/** The time for logging in, and for each `MIN_PROGRESS_BYTES` of a large command. */
+export const INPUT_TIMEOUT_MS = 10_000;
+export const MIN_PROGRESS_BYTES = 2 ** 15;

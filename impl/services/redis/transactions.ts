@@ -4,7 +4,8 @@ import { CallError, OK } from "../../storage/key-value/reply.ts";
 import { VALUE_TOO_LONG } from "../../storage/key-value/string-commands.ts";
 import type { Answer } from "./answer.ts";
 import type { Command } from "./command-reader.ts";
-import type { Session } from "./server-state.ts";
+import { REDIS_LIMITS } from "./limits.ts";
+import { measureWatchedKeys, type Session } from "./server-state.ts";
 import type { RedisStore } from "./store-client.ts";
 
 /**
@@ -88,15 +89,18 @@ const watch = async (
 ): Promise<Answer> => {
   if (session.transaction !== undefined)
     return rejectCommand(session, "ERR WATCH inside MULTI is not allowed");
+  const known = new Set(session.watched.map(([key]) => key));
   const keys = words.slice(1);
+  // EXEC sends all watched keys in one request, so more could never be used.
+  const added = keys.flatMap((key) => (known.has(key) ? [] : [[key, 0] as const]));
+  if (measureWatchedKeys([...session.watched, ...added]) > REDIS_LIMITS.commandBytes)
+    throw new CallError(`ERR the watched keys have more than ${REDIS_LIMITS.commandBytes} bytes`);
   const [found] = await store.read([{ words: ["WATCH", ...keys], cost }]);
   const versions =
     Array.isArray(found) && found.includes(0) && store.watch ? await store.watch(keys) : found;
   if (!Array.isArray(versions)) return versions;
-  const known = new Set(session.watched.map(([key]) => key));
-  session.watched.push(
-    ...keys.flatMap((key, at) => (known.has(key) ? [] : [[key, Number(versions[at])] as const])),
-  );
+  for (const [at, key] of keys.entries())
+    if (!known.has(key)) session.watched.push([key, Number(versions[at])]);
   return OK;
 };
 

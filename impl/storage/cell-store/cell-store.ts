@@ -3,7 +3,9 @@
 // Its folder holds the log in `log/`, and the file `cells` (cell-file.ts). Transactions change
 // cells in a cache (cell-cache.ts). recovery-manager.ts has the protocol, and transactions.ts the
 // calls that users make. This file creates and opens the files.
+
 import { join } from "node:path";
+import { listOptionNames, rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { LogError } from "../../runtime/wal/log-error.ts";
 import { type LogOptions, type OpenedLog, openLog } from "../../runtime/wal/open-log.ts";
 import { type Disk, type Disks, fileDisks } from "../disks.ts";
@@ -32,6 +34,15 @@ export interface NewCellStoreOptions extends CellStoreOptions {
   /** The greatest size of a value in bytes of UTF-8, at most 16 MiB (default: 4,000). */
   readonly cellBytes?: number;
 }
+
+// A program may open a store with the options with which it has created it.
+const OPTION_NAMES = listOptionNames<NewCellStoreOptions>({
+  cells: true,
+  cellBytes: true,
+  cacheCells: true,
+  checkpointBytes: true,
+  allowDamagedCells: true,
+});
 
 /** The log and the disk under a store. Tests replace them. */
 export interface StoreEnvironment {
@@ -65,6 +76,7 @@ export const createStoreOn = async (
   folder: string,
   options: NewCellStoreOptions,
 ): Promise<CellStore> => {
+  rejectUnknownOptions(options, OPTION_NAMES);
   const layout = {
     cells: requireSize("cells", options.cells, MAX_CELLS),
     cellBytes: requireSize("cellBytes", options.cellBytes ?? 4_000, MAX_CELL_BYTES),
@@ -94,6 +106,7 @@ export const openStoreOn = async (
   folder: string,
   options: CellStoreOptions,
 ): Promise<CellStore> => {
+  rejectUnknownOptions(options, OPTION_NAMES);
   const { cacheCells, checkpointBytes, allowDamagedCells } = resolveOptions(options);
   const opened = await openExistingLog(environment, folder, {
     ...LOG_OWNER,

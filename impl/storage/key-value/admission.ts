@@ -1,10 +1,10 @@
 // Checks a write before it is logged, on the node that the client called. Unlike the store's
 // commands, these checks depend on the node: on its memory and its clock.
 import { MAX_CLOCK_SKEW_MS } from "../../kit/clock.ts";
-import { getUsableHeapBytes } from "../../kit/heap.ts";
 import { REQUEST_DEADLINE_MS } from "../../kit/log/forwarding.ts";
 import type { AdmitContext } from "../../kit/state-machine.ts";
 import { estimateSize } from "../../kit/values.ts";
+import { getUsableHeapBytes } from "../../runtime/heap.ts";
 import { findKey, getKeys, getTime, getWriteCount, type Store } from "./store.ts";
 import { MAX_VALUE_BYTES } from "./string-commands.ts";
 

@@ -1,6 +1,6 @@
 // The latest changes to a store, for `watch`. Each node keeps its own history in memory. It starts
 // at the snapshot that the node loaded, and is not part of the replicated state.
-import { getUsableHeapBytes } from "../../kit/heap.ts";
+import { getUsableHeapBytes } from "../../runtime/heap.ts";
 import { defineLimit } from "../../runtime/limit.ts";
 
 /** A change to the store. */

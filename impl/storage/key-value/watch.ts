@@ -1,6 +1,8 @@
 // The client's side of `watch`: an async iterator that long-polls the store for changes.
+
 import type { OpenFeed } from "../../kit/feed.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { listOptionNames, rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { type Change, type Cursor, isBefore } from "./change-history.ts";
 
 /** The options of the key-value store's `watch`. */
@@ -15,6 +17,8 @@ export interface WatchOptions {
   /** Ends the iteration, within about 500 ms. */
   readonly signal?: AbortSignal | undefined;
 }
+
+const OPTION_NAMES = listOptionNames<WatchOptions>({ prefix: true, from: true, signal: true });
 
 /** The store lacks the changes that a watch needs, because they are too old or it was restored. */
 export class WatchCompacted extends Error {
@@ -40,6 +44,7 @@ type WatchResult =
 export const ADVANCE_TIME: Tagged = { type: "run", calls: [["EXISTS", ""]] } as Tagged;
 
 export const openWatch: OpenFeed<WatchOptions, Change> = (request, options = {}) => {
+  rejectUnknownOptions(options, OPTION_NAMES);
   const { prefix = "", from, signal } = options;
   if (from !== undefined && !(Number.isSafeInteger(from) && from >= 0))
     throw new RangeError(`from must be a version, which is a whole number, but is ${from}.`);

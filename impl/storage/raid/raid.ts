@@ -2,7 +2,9 @@
 // reads, writes and rebuilds an array. raid-format.ts has the on-disk format, and disks.ts the I/O.
 //
 // Spec: specs/storage/raid/raid.ts.
+
 import { randomUUID } from "node:crypto";
+import { listOptionNames, rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import { viewBytes } from "../bytes.ts";
 import { type Disks, fileDisks } from "../disks.ts";
 import {
@@ -42,6 +44,14 @@ export interface RaidOptions extends RaidFiles {
   readonly blockSize?: number;
 }
 
+const OPTION_NAMES = listOptionNames<RaidOptions>({
+  disks: true,
+  journal: true,
+  level: true,
+  blocks: true,
+  blockSize: true,
+});
+
 /** An open RAID array of fixed-size blocks, numbered from 0. */
 export interface Raid {
   /** The number of data blocks. */
@@ -62,6 +72,7 @@ export interface Raid {
 
 /** Creates the files of an array and opens it. Blocks that were never written read as zeros. */
 export const createRaid = async (options: RaidOptions, files: Disks = fileDisks): Promise<Raid> => {
+  rejectUnknownOptions(options, OPTION_NAMES);
   const { level, blocks, blockSize = 4096, disks, journal } = options;
   const problem =
     (![1, 4, 5].includes(level) && "the level must be 1, 4 or 5") ||
@@ -101,10 +112,10 @@ export const createRaid = async (options: RaidOptions, files: Disks = fileDisks)
 };
 
 /** Opens an array with at most one lost disk, and completes any write that a crash interrupted. */
-export const openRaid = async (
-  { disks: paths, journal: journalPath }: RaidFiles,
-  files: Disks = fileDisks,
-): Promise<Raid> => {
+export const openRaid = async (options: RaidFiles, files: Disks = fileDisks): Promise<Raid> => {
+  // A program may pass the options with which it has created the array.
+  rejectUnknownOptions(options, OPTION_NAMES);
+  const { disks: paths, journal: journalPath } = options;
   const disks = await Promise.all(paths.map((path) => files.open(path)));
   const headers = await Promise.all(disks.map((disk) => disk && readHeader(disk)));
   const journal = await files.open(journalPath);

@@ -25,7 +25,8 @@ const restoreEach = async (site: Site, files: string[], skip: number[] = []): Pr
   return NEW_NODES.flatMap((id) => [
     step(`restore ${id}`, async () => {
       const file = files.filter((path) => existsSync(path));
-      const restoreNode = () => restore(getProtocol(site), { ...site.flags[id], file, skip });
+      const { machine: _, ...flags } = site.flags[id];
+      const restoreNode = () => restore(getProtocol(site), { ...flags, file, skip });
       // By then one node is running, and another has yet to be restored.
       if (id === "y" && !existsSync(site.flags.y.data)) await crashRestore(site, id, restoreNode);
       await restoreNode().catch(ignoring(/is not empty/));

@@ -166,16 +166,19 @@ export const settingProcedures: readonly Procedure[] = [
     services: ["raft"],
     needsRealNodes: true,
     script: async ({ site, begin }) => {
-      const old = createAuthority().issue("node");
-      const renewed = createAuthority().issue("node", { units: ["quorate-node"] });
-      const ca = [old, renewed].map((tls) => readFileSync(tls.ca, "utf8")).join("");
-      await begin({ tls: old });
+      const [old, renewed] = [createAuthority(), createAuthority()];
+      const ca = [old, renewed].map(({ issue }) => readFileSync(issue("x").ca, "utf8")).join("");
+      const shared = { ...old.issue("node", { units: [] }), requireRoles: false };
+      const own = Object.fromEntries(NODES.map((id) => [id, renewed.issue(id)]));
+      await begin({ tls: shared });
       const stages = [
-        { ...old, ca },
-        { ...renewed, ca },
-        { ...renewed, requireRoles: true },
+        () => ({ ...shared, ca }),
+        (id: string) => ({ ...own[id], ca, requireRoles: false }),
+        (id: string) => own[id],
       ];
-      return stages.flatMap((tls) => restartEach(site, NODES, { tls }));
+      return stages.flatMap((tlsOf) =>
+        NODES.flatMap((id) => restartEach(site, [id], { tls: tlsOf(id) })),
+      );
     },
   },
 ];

@@ -29,7 +29,7 @@ const NODE_PROGRAM = `
   const { applyMs = 0, ...options } = JSON.parse(process.argv[1]);
   const block = (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
   const node = await start(raft(keyValue), { ...options, onApplied: () => block(applyMs) });
-  const redis = await startRedis(node, { warn: () => {} });
+  const redis = await startRedis(node, { tls: options.tls });
   process.on("disconnect", process.exit).on("message", (ms) => {
     block(ms);
     process.send("awake");
@@ -75,10 +75,13 @@ const fillSegment = async (client: ReturnType<typeof connectClients>[number]) =>
 };
 
 describe.each(["TCP", "TLS"])("over %s", (transport) => {
-  const createSecurity = () => (transport === "TLS" ? { tls: createAuthority().issue("a") } : {});
+  const createSecurity = () => {
+    const authority = createAuthority();
+    return (name: string) => (transport === "TLS" ? { tls: authority.issue(name) } : {});
+  };
 
   test("a busy node answers every client after a pause that made them all reconnect", async () => {
-    const security = createSecurity();
+    const security = createSecurity()("a");
     const count = isLarge ? 300 : 100;
     const node = await spawnNode({ ...security, applyMs: isLarge ? 2 : 20 });
     const clients = connectClients(count, node.address, security);
@@ -98,13 +101,13 @@ describe.each(["TCP", "TLS"])("over %s", (transport) => {
   test.runIf(isLarge || transport === "TCP")(
     "a node whose clients want all its descriptors keeps its log and its peer",
     async () => {
-      const security = createSecurity();
+      const [security, securityOfB] = ["a", "b"].map(createSecurity());
       const limit = 1_024;
       const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
       const common = { ...security, peers, config: { election: [2_000, 4_000] } };
       const node = await spawnNode({ ...common, id: "a" }, limit);
       const data = temporaryFolder();
-      const peer = await spawnNode({ ...common, id: "b", data });
+      const peer = await spawnNode({ ...common, ...securityOfB, id: "b", data });
       const [writer] = connectClients(1, peer.address, security);
       await writer.request(GET);
       const clients = connectClients(limit + 10, node.address, security);
@@ -117,7 +120,7 @@ describe.each(["TCP", "TLS"])("over %s", (transport) => {
 
       await fillSegment(writer);
       await kill(peer);
-      await spawnNode({ ...common, id: "b", data });
+      await spawnNode({ ...common, ...securityOfB, id: "b", data });
       expect((await writer.request(put("v"))).type).toBe("value");
       await Promise.all(served.map((client) => client.close()));
       expect((await outcomes).filter(({ status }) => status === "rejected")).toEqual([]);

@@ -3,8 +3,10 @@
 // `transaction.ts` buffers a transaction's writes. Each attempt (`attempt.ts`) reads and commits
 // through `locking.ts` or `snapshots.ts`, and finds shards through `routes.ts`. `cleanup.ts`
 // finishes transactions in the background. `range-moves.ts` and `members.ts` manage the cluster.
+
 import { rangeTable } from "../../../partitioning/range-partitioning/range-table.ts";
 import { defineLimit } from "../../../runtime/limit.ts";
+import { listOptionNames, rejectUnknownOptions } from "../../../runtime/unknown-options.ts";
 import type { Isolation } from "../directory.ts";
 import { Attempt, type RetriableAttempt } from "./attempt.ts";
 import { AbandonedTransactions, BackgroundCleanup } from "./cleanup.ts";
@@ -35,6 +37,11 @@ export interface TransactionOptions {
   /** Called with the reason for the abort before each retry. */
   readonly onRetry?: (reason: AbortReason) => void;
 }
+
+const TRANSACTION_OPTION_NAMES = listOptionNames<TransactionOptions>({
+  patienceMs: true,
+  onRetry: true,
+});
 
 /** A range of keys, and the shard that owns it. */
 export interface Range {
@@ -154,10 +161,9 @@ export const openDatabase = (
     );
   };
 
-  const transaction: Database["transaction"] = async (
-    run,
-    { patienceMs = 30_000, onRetry } = {},
-  ) => {
+  const transaction: Database["transaction"] = async (run, options = {}) => {
+    rejectUnknownOptions(options, TRANSACTION_OPTION_NAMES);
+    const { patienceMs = 30_000, onRetry } = options;
     const startMs = time.now();
     let reason: AbortReason | undefined;
     const contested = new Set<string>();

@@ -71,17 +71,15 @@ test.each([
   },
 );
 
-test("an unknown option of coordinated or of a transaction warns once", async () => {
-  const { node, logger, warehouse, warnings, order } = await openWarehouse();
-  await order("lamp");
-  expect(warnings).toEqual([]);
-  const stores = coordinated(node, { warehouse }, { logger, resourceTimeout: 20 } as object);
-  for (const work of ["desk", "chair"])
-    await stores.transaction({ warehouse: work }, { patience: 5 } as object);
-  expect(warnings).toEqual([
-    "coordinated: the option resourceTimeout is unknown, and is ignored. Did you mean resourceTimeoutMs?",
-    "transaction: the option patience is unknown, and is ignored. Did you mean patienceMs?",
-  ]);
+test("an unknown option of coordinated or of a transaction is an error", async () => {
+  const { node, warehouse } = await openWarehouse();
+  expect(() => coordinated(node, { warehouse }, { resourceTimeout: 20 } as object)).toThrow(
+    "Did you mean resourceTimeoutMs?",
+  );
+  const stores = coordinated(node, { warehouse });
+  await expect(
+    stores.transaction({ warehouse: "desk" }, { patience: 5 } as object),
+  ).rejects.toThrow("Did you mean patienceMs?");
 });
 
 test("a prepare that hangs aborts its transaction, and its late work is aborted too", async () => {

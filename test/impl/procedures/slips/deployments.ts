@@ -121,6 +121,15 @@ const founding: readonly Deployment[] = [
 
 const restarts: readonly Deployment[] = [
   {
+    name: "a node listens on all interfaces of a trusted network",
+    services: ALL,
+    run: (hosts) => {
+      const listen = "0.0.0.0:7000";
+      proxies.set(addressOf("c"), { target: listen, ifDown: "closes" });
+      return hosts.start("c", { listen, insecure: true });
+    },
+  },
+  {
     name: "the nodes restart in quick succession",
     services: ALL,
     run: async (hosts) => {

@@ -36,6 +36,20 @@ export const optionSlips: readonly Slip[] = [
     unaffected: "ab",
   },
   {
+    name: "a node listens on all interfaces without certificates",
+    services: ALL,
+    run: (hosts) => hosts.start("c", { listen: "0.0.0.0:7000" }),
+    cause: /other machines can reach/,
+    unaffected: "ab",
+  },
+  {
+    name: "an option is misspelt",
+    services: ALL,
+    run: (hosts) => hosts.start("c", { folder: "unmounted", initialize: false } as never),
+    cause: /Did you mean initialise/,
+    unaffected: "ab",
+  },
+  {
     name: "a node restarts with another state machine",
     services: WITH_MACHINES,
     usual: { machine: journalV1 },

@@ -143,13 +143,15 @@ test("a backup of CASPaxos, which has no replicated log, is refused with advice"
 test("a client's certificate allows neither a backup nor a change of the members", async () => {
   const ours = createAuthority();
   const [tls, admin, client] = ["node", "admin", "client"].map((role) =>
-    ours.issue(role, { units: [`quorate-${role}`] }),
+    ours.issue(role === "node" ? "a" : role, { units: [`quorate-${role}`] }),
   );
   const { node } = await startNode(store, { data: temporaryFolder(), config: fastElection, tls });
   const options = { file: newBackupFile(), at: [node.address], timeoutMs };
   await expect(backup(store, { ...options, tls: client })).rejects.toThrow("OU=quorate-admin");
   expect(await backup(store, { ...options, tls: admin })).toMatchObject({ protocol: store.name });
-  const [asClient, asAdmin] = [client, admin].map((tls) => connect(store, { ...options, tls }));
+  const [asClient, asAdmin] = [client, admin].map((tls) =>
+    connect(store, { at: options.at, timeoutMs: options.timeoutMs, tls }),
+  );
   onTestFinished(async () => void (await stopAll([asClient, asAdmin])));
   const [address] = (await planCluster("b")).at;
   for (const result of await Promise.all([

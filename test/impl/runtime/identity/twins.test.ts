@@ -27,8 +27,9 @@ const startAlias = async (getTarget: () => Address): Promise<Address> => {
 };
 
 const startTwins = async (incarnation: string) => {
-  const security = loadTlsCredentials(createAuthority().issue("node"));
-  const ann = await startEchoNode("ann", { limits, security, peers: {} });
+  const authority = createAuthority();
+  const [ofAnn, security] = ["ann", "bob"].map((name) => loadTlsCredentials(authority.issue(name)));
+  const ann = await startEchoNode("ann", { limits, security: ofAnn, peers: {} });
   const startBob = (run: string, disk: string) =>
     startEchoNode("bob", {
       limits,

@@ -79,6 +79,23 @@ test("status and metrics report a node's role, log, requests and peers", async (
   );
 });
 
+test("a removed member leaves the metrics", async () => {
+  const { nodes } = await startCluster();
+  const metrics = await serveMetrics(nodes[0].node, 0);
+  onTestFinished(metrics.close);
+  const hasSeries = async (peer: string) => {
+    const response = await fetch(`http://127.0.0.1:${metrics.port}/metrics`);
+    return (await response.text()).includes(`peer="${peer}"`);
+  };
+  expect(await hasSeries("c")).toBe(true);
+  await until("c is removed", async () => {
+    return (await nodes[0]["remove-member"]({ id: "c" })).type === "members";
+  });
+  await nodes[2].close();
+  await until("c has no series", async () => !(await hasSeries("c")));
+  expect(await hasSeries("b")).toBe(true);
+});
+
 test("requestStatus rejects with the address if nothing listens there", async () => {
   const nowhere = await findFreeAddress();
   await expect(requestStatus(nowhere)).rejects.toThrow(`127.0.0.1:${nowhere.port}: ECONNREFUSED`);

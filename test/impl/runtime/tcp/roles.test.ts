@@ -1,13 +1,15 @@
 // Checks the permissions that a certificate gets from its issuer and its role. The role is the
 // certificate's organizational unit (OU), given here as `units`. `by` names an earlier certificate
 // that signs the new one.
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { keyValue, raft, start } from "../../../../impl/entries/raft.ts";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { loadTlsCredentials, type TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { createAuthority } from "./certificates.ts";
-import { connectClient, startEchoNode } from "./echo-nodes.ts";
+import { connectClient, startEchoNode, textMessage } from "./echo-nodes.ts";
 
 const listen = (tls: TlsOptions, options = {}) =>
   startEchoNode("ann", { security: loadTlsCredentials(tls), peers: {}, ...options });
@@ -24,7 +26,7 @@ test("a leaf cannot issue certificates even if it says CA:TRUE, but an intermedi
   const node = await listen(ann);
   const me = ours.issue("me");
   const friend = ours.issue("friend", { by: "me", signsCertificates: true });
-  const rejected = 'issued by "CN=me", which is not an authority';
+  const rejected = 'issued by "CN=me\\nOU=quorate-node", which is not an authority';
   expect(await tryStatus(node, me)).toBe("answered");
   expect(await tryStatus(node, friend)).toContain(rejected);
   expect(await tryStatus(node, ours.issue("third", { by: "friend" }))).toContain(rejected);
@@ -80,16 +82,53 @@ test("a client cannot send an admin's commands, and keeps its connection", async
     { type: "refused", why: expect.stringContaining("OU=quorate-admin") },
     { type: "Said" },
   ]);
-  for (const units of [["quorate-admin"], ["quorate-node"], []])
+  for (const units of [["quorate-admin"], ["quorate-node"]])
     expect(await say(units, "stop")).toMatchObject([{ type: "Said" }]);
 });
 
-test("a misspelt or double role is refused, and so is a missing one with requireRoles", async () => {
+test("a certificate without a known role is refused, unless `requireRoles` is false", async () => {
   const ours = createAuthority();
-  const ann = ours.issue("ann", { units: ["quorate-node"] });
-  const [lenient, strict] = [await listen(ann), await listen({ ...ann, requireRoles: true })];
+  const ann = ours.issue("ann");
+  const [strict, lenient] = [await listen(ann), await listen({ ...ann, requireRoles: false })];
+  const tryAs = (node: typeof strict, ...units: string[]) =>
+    tryStatus(node, ours.issue("me", { units }));
+  for (const units of [[], ["sales"], ["quorate_client"]])
+    expect(await tryAs(strict, ...units)).toContain("exactly one of");
   for (const units of [["quorate-clinet"], ["quorate-client", "quorate-node"]])
-    expect(await tryStatus(lenient, ours.issue("me", { units }))).toContain("exactly one of");
-  expect(await tryStatus(strict, ours.issue("me"))).toContain("exactly one of");
-  expect(await tryStatus(strict, ours.issue("me", { units: ["quorate-client"] }))).toBe("answered");
+    expect(await tryAs(lenient, ...units)).toContain("exactly one of");
+  expect(await tryAs(strict, "quorate-client")).toBe("answered");
+  expect(await tryAs(lenient)).toBe("answered");
 });
+
+test("a member cannot send or receive in the name of another", async () => {
+  const ours = createAuthority();
+  const ann = await listen(ours.issue("ann"));
+  const impostor = await startEchoNode("cy", {
+    security: loadTlsCredentials(ours.issue("bob")),
+    peers: { ann: ann.transport.address },
+  });
+  ann.transport.joined("cy", impostor.transport.address);
+  ann.transport.send("cy", textMessage("for cy"));
+  impostor.transport.send("ann", textMessage("from cy"));
+  const why =
+    'acting as node "cy" needs a certificate with that name as its CN, but this one has "bob"';
+  const hasFailed = ({ events }: typeof ann) =>
+    events.some((event) => event.kind === "unreachable" && event.refusal?.why === why);
+  await until("both directions fail", () => hasFailed(ann) && hasFailed(impostor));
+  expect([ann.messages, impostor.messages]).toEqual([[], []]);
+});
+
+test.each([
+  ["b", ["quorate-node"], 'this one has "b"'],
+  ["a", ["quorate-client"], "this one has OU=quorate-client"],
+  ["a", [], "exactly one of"],
+])(
+  "node a does not start with a certificate for %s with the units %j",
+  async (name, units, why) => {
+    const data = temporaryFolder();
+    const starting = start(raft(keyValue), { data, tls: createAuthority().issue(name, { units }) });
+    await expect(starting).rejects.toThrow(why);
+    await expect(starting).rejects.toThrow("Issue one with the subject /CN=a/OU=quorate-node");
+    expect(readdirSync(data)).toEqual([]);
+  },
+);

@@ -6,11 +6,7 @@ import { connect } from "../../../../impl/kit/client.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { formatNodeEvent } from "../../../../impl/runtime/server/node-event.ts";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
-import {
-  isLoopback,
-  loadTlsCredentials,
-  type TlsOptions,
-} from "../../../../impl/runtime/tcp/tls.ts";
+import { loadTlsCredentials, type TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { createAuthority } from "./certificates.ts";
 
@@ -127,14 +123,3 @@ test("loadTlsCredentials names a file that it cannot use", () => {
     "contains no PEM certificate",
   );
 });
-
-test.each([
-  ["127.0.0.1", true],
-  ["127.8.0.1", true],
-  ["::1", true],
-  ["localhost", true],
-  ["0.0.0.0", false],
-  ["::", false],
-  ["10.0.0.1", false],
-  ["localhost.example", false],
-])("isLoopback(%s) is %s", (host, expected) => expect(isLoopback(host)).toBe(expected));

@@ -258,21 +258,3 @@ test("a receiver is notified of dropped messages after the remaining ones arrive
   await until("bob is told", () => bob.events.some(({ kind }) => kind === "missed"));
   expect(texts(bob.messages)).toEqual(["2"]);
 });
-
-test.each([
-  ["0.0.0.0", true],
-  ["127.0.0.1", false],
-])("listening at %s without TLS gives a warning: %s", async (host, warns) => {
-  // The mock keeps the real socket on loopback.
-  const { listen } = Server.prototype;
-  const spy = vi.spyOn(Server.prototype, "listen").mockImplementation(function (
-    this: Server,
-    options,
-    done,
-  ) {
-    return listen.call(this, { ...options, ...loopback() }, done);
-  });
-  onTestFinished(() => spy.mockRestore());
-  const ann = await startEchoNode("ann", { listen: { host, port: 0 }, peers: {} });
-  expect(ann.events.some(({ kind }) => kind === "unprotected")).toBe(warns);
-});

@@ -14,6 +14,19 @@ vi.mock("../../../../impl/runtime/tcp/tls.ts", async (original) => {
   return { ...(await original<object>()), openSocket, createListener };
 });
 
+// A virtual host is a name that no name service knows. Only 0.0.0.0 counts as open to other machines.
+vi.mock(import("../../../../impl/runtime/tcp/exposure.ts"), async (original) => {
+  const real = await original();
+  const resolveNodeBinding: typeof real.resolveNodeBinding = async (address, protection) =>
+    address.host === "0.0.0.0"
+      ? real.resolveNodeBinding(address, protection)
+      : { address, isExposed: false };
+  return { ...real, resolveNodeBinding };
+});
+vi.mock("node:dns/promises", () => ({
+  lookup: async (address: string) => ({ address, family: 4 }),
+}));
+
 // The lock of a folder is a real socket.
 vi.mock("../../../../impl/runtime/wal/lock.ts", async (original) => ({
   ...(await original<object>()),

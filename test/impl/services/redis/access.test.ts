@@ -7,11 +7,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { loadTlsCredentials } from "../../../../impl/runtime/tcp/tls.ts";
-import { describeExposure } from "../../../../impl/services/redis/access.ts";
 import { type RedisOptions, startRedis } from "../../../../impl/services/redis/start-redis.ts";
 import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { createAuthority } from "../../runtime/tcp/certificates.ts";
+import { keepOnLoopback } from "../../runtime/tcp/pretend-exposed.ts";
 import { startTestServer } from "./test-server.ts";
 
 const serve = async (options?: RedisOptions) => {
@@ -86,12 +86,13 @@ test("with TLS, clients need a certificate of the authority, also when they offe
   const address = await serve({ tls: ours.issue("a") });
   const me = loadTlsCredentials(ours.issue("me", { units: ["quorate-client"] }));
   const friend = loadTlsCredentials(ours.issue("friend", { by: "me" }));
+  const withoutRole = loadTlsCredentials(ours.issue("printer", { units: [] }));
   let session: Buffer | undefined;
   const first = connectTls({ ...address, ...me }).on("session", (ticket) => {
     session = ticket;
   });
   expect(await exchange(first, "INCR k")).toEqual([":1", "+OK"]);
-  for (const stranger of [{ ca: me.ca }, friend])
+  for (const stranger of [{ ca: me.ca }, friend, withoutRole])
     expect(await exchange(connectTls({ ...address, ...stranger }), "INCR k")).toEqual([
       expect.stringContaining("certificate is not trusted"),
     ]);
@@ -101,30 +102,59 @@ test("with TLS, clients need a certificate of the authority, also when they offe
   ]);
 });
 
-test("an open port in front of a node with TLS gets a warning", async () => {
+const REMOTE = { listen: "0.0.0.0:0" };
+const PASSWORD = { password: "secret" };
+const INSECURE = { insecure: true };
+
+test.each<[cluster: string, options: object, outcome: string]>([
+  ["plain", {}, "starts"],
+  ["plain", REMOTE, "refuses: other machines can reach"],
+  ["plain", { listen: "127.example:0" }, "refuses: other machines can reach"],
+  ["plain", { ...REMOTE, password: undefined }, "refuses: other machines can reach"],
+  ["plain", { ...REMOTE, tls: true, clientCertificates: false }, "refuses: other machines"],
+  ["plain", { ...REMOTE, ...INSECURE }, "warns: other machines can reach"],
+  ["plain", { ...REMOTE, ...PASSWORD }, "warns: the Redis port 0.0.0.0:0 sends its password"],
+  ["plain", { ...REMOTE, tls: true }, "starts"],
+  ["TLS", {}, "refuses: the cluster asks for certificates"],
+  ["TLS", INSECURE, "refuses: the cluster asks for certificates"],
+  ["TLS", { tls: true, clientCertificates: false }, "refuses: the cluster asks for certificates"],
+  ["TLS", PASSWORD, "starts"],
+  ["TLS", { tls: true }, "starts"],
+  ["TLS", { ...REMOTE, ...PASSWORD }, "refuses: the cluster uses TLS"],
+  ["TLS", { ...REMOTE, ...PASSWORD, ...INSECURE }, "warns: the Redis port"],
+  ["TLS", { ...REMOTE, ...PASSWORD, tls: true, clientCertificates: false }, "starts"],
+])("before a %s cluster, a port with %j %s", async (cluster, options, expected) => {
+  const hosts = keepOnLoopback({ "127.example": "192.0.2.1" });
   const tls = createAuthority().issue("a");
-  const node = await start(raft(keyValue), { data: `${temporaryFolder()}/a`, tls });
+  const data = temporaryFolder();
+  const node = await start(raft(keyValue), { data, ...(cluster === "TLS" && { tls }) });
   onTestFinished(node.close);
-  const collectWarnings = async (options: RedisOptions) => {
-    const warnings: string[] = [];
-    await (await startRedis(node, { ...options, warn: (line) => warnings.push(line) })).close();
-    return warnings;
-  };
-  const open = [expect.stringContaining("although the cluster uses TLS")];
-  expect(await collectWarnings({})).toEqual(open);
-  expect(await collectWarnings({ tls, clientCertificates: false })).toEqual(open);
-  expect(await collectWarnings({ tls })).toEqual([]);
-  expect(await collectWarnings({ password: "secret" })).toEqual([]);
+  let outcome = "starts";
+  const warn = (warning: string) => (outcome = `warns: ${warning}`);
+  await startRedis(node, { ...options, ...("tls" in options && { tls }), warn }).then(
+    (server) => server.close(),
+    (error) => (outcome = `refuses: ${error.message}`),
+  );
+  expect(outcome.slice(0, expected.length)).toBe(expected);
+  expect(hosts).toHaveLength(expected.startsWith("refuses") ? 1 : 2);
 });
 
-test("a port that other machines can reach gets a warning without a password or without TLS", () => {
-  const warningFor = (host: string, isAuthenticated: boolean, isEncrypted: boolean) =>
-    describeExposure(
-      { host, port: 6379 },
-      { isAuthenticated, isEncrypted, isClusterProtected: false },
+test.each(["SELECT 1", "SELECT x", "SELECT 0 1", "MULTI, SELECT 1, FLUSHDB, EXEC"])(
+  "after a refused %s, a client cannot touch database 0 until it selects that",
+  async (commands) => {
+    const lines = commands.split(", ");
+    const address = await serve();
+    const attempts = ["FLUSHDB", "GET k", "WATCH k", "MULTI", "DEL k", "EXEC", "PING"];
+    const all = ["SET k kept", ...lines, ...attempts, "SELECT 0", "STRLEN k"];
+    const answers = await exchange(connect(address), ...all);
+    expect(answers.slice(1 + lines.length).map((line) => line.split(" ")[0])).toEqual(
+      "-ERR -ERR -ERR +OK -ERR -EXECABORT +PONG +OK :4 +OK".split(" "),
     );
-  expect(warningFor("0.0.0.0", false, true)).toContain("neither a password nor a certificate");
-  expect(warningFor("0.0.0.0", true, false)).toContain("plain text");
-  expect(warningFor("0.0.0.0", true, true)).toBeUndefined();
-  expect(warningFor("127.0.0.1", false, false)).toBeUndefined();
+  },
+);
+
+test("a SELECT that is refused for lack of the password counts too", async () => {
+  const address = await serve(PASSWORD);
+  const answers = await exchange(connect(address), "SELECT 1", "AUTH secret", "FLUSHDB");
+  expect(answers[2]).toContain("there is only database 0");
 });

@@ -134,8 +134,6 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
     ["PING", "a", "b"],
     ["ECHO", "a"],
     ["SELECT", "0"],
-    ["SELECT", "99"],
-    ["SELECT", "x"],
   ),
   fc.constantFrom(
     ["NOSUCH"],
