@@ -4,8 +4,8 @@
 // field of one node with the same field of another, so this order keeps their diagrams narrow.
 import { indexInDomain } from "../../model/schema/domain-index.ts";
 import { getMessageSchema, type ScalarSchema, type Schema } from "../../model/schema/schema.ts";
-import { IDENTITY_PERMUTATION, type Permutation } from "../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../model/symmetry/permute.ts";
+import { IDENTITY_PERMUTATION, type Permutation } from "../../model/semantics/permutation.ts";
+import { permuteValue } from "../../model/semantics/permute.ts";
 import type { BitField } from "../compiled/state/encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../compiled/state/encoding/codec.ts";
 import type { PartLayout } from "../compiled/state/encoding/layout.ts";

@@ -4,8 +4,8 @@
 // answer. Equal functions have the same diagram, so it is enough to swap the ids in the diagram for
 // `vote(node1)`, and to compare the result with the diagram for `vote(node2)`. Where they differ,
 // both lose their answer. If the search reaches such a state, it proves or refutes symmetry there.
-import type { Permutation } from "../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../model/symmetry/permute.ts";
+import type { Permutation } from "../../model/semantics/permutation.ts";
+import { permuteValue } from "../../model/semantics/permute.ts";
 import { type Diagram, ERROR, FALSE, TRUE } from "../symbolic/diagrams/node-table.ts";
 import type { Diagrams } from "../symbolic/diagrams/operations.ts";
 import type { BitLayout, Cell } from "../symbolic/state/bit-layout.ts";

@@ -5,8 +5,8 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
-import { listSwaps } from "../symmetry/permutation.ts";
-import { permuteArguments } from "../symmetry/permute.ts";
+import { listSwaps } from "./permutation.ts";
+import { permuteArguments } from "./permute.ts";
 
 const getSwaps = memoizeByObject((symmetric: Model["symmetric"]) => listSwaps(symmetric));
 

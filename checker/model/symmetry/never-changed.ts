@@ -2,12 +2,12 @@
 // so something that looks constant may still differ in the other states of an orbit.
 import { listRefinements, type Model } from "../definition/model.ts";
 import { formatScalar } from "../schema/format.ts";
+import { listSwaps } from "../semantics/permutation.ts";
+import { permuteState } from "../semantics/permute.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
-import { listSwaps } from "./permutation.ts";
-import { permuteState } from "./permute.ts";
 
 /**
  * Returns the refinements that map all states to the same one. `candidates` are those that do so

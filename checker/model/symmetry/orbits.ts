@@ -6,8 +6,8 @@
 // if the spec treats all ids the same, which symmetry-check.ts and refinement-symmetry.ts test.
 // never-changed.ts corrects the coverage report.
 import type { Model } from "../definition/model.ts";
+import { listPermutations } from "../semantics/permutation.ts";
 import type { PlainState } from "../state/plain-state.ts";
-import { listPermutations } from "./permutation.ts";
 import { getPermutedKey } from "./permuted-key.ts";
 import { PlainRefinementSymmetry } from "./refinement-symmetry.ts";
 import { SymmetryCheck } from "./symmetry-check.ts";

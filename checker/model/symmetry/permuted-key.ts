@@ -13,9 +13,9 @@ import {
   type Untyped,
 } from "../schema/schema.ts";
 import type { Variables } from "../schema/variables.ts";
+import { memoizeByPermutation, type Permutation } from "../semantics/permutation.ts";
+import { permuteValue } from "../semantics/permute.ts";
 import type { PlainState } from "../state/plain-state.ts";
-import { memoizeByPermutation, type Permutation } from "./permutation.ts";
-import { permuteValue } from "./permute.ts";
 
 export const getPermutedKey = (
   variables: Variables,

@@ -3,9 +3,9 @@
 import { listRefinements, type Model, type Refinement } from "../definition/model.ts";
 import { matchSymmetricDomains } from "../definition/symmetric-domains.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
+import { IDENTITY_PERMUTATION, type IdSwap, type Permutation } from "../semantics/permutation.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
 import type { PlainState } from "../state/plain-state.ts";
-import { IDENTITY_PERMUTATION, type IdSwap, type Permutation } from "./permutation.ts";
 import { createPermutedKeyCache } from "./permuted-key.ts";
 import { type RefinementSymmetry, SymmetryCheck } from "./symmetry-check.ts";
 

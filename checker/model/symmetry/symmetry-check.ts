@@ -11,9 +11,6 @@ import {
   type ModelAction,
 } from "../definition/model.ts";
 import { applyOrCut, CutStep } from "../semantics/overflow.ts";
-import { formatStep, isActionEnabled, listArguments } from "../semantics/step.ts";
-import { buildState } from "../state/build-state.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import {
   IDENTITY_PERMUTATION,
   type IdSwap,
@@ -21,8 +18,11 @@ import {
   listSwaps,
   memoizeByPermutation,
   type Permutation,
-} from "./permutation.ts";
-import { permuteState } from "./permute.ts";
+} from "../semantics/permutation.ts";
+import { permuteState } from "../semantics/permute.ts";
+import { formatStep, isActionEnabled, listArguments } from "../semantics/step.ts";
+import { buildState } from "../state/build-state.ts";
+import type { PlainState } from "../state/plain-state.ts";
 import { createPermutedKeyCache, getPermutedValueKey } from "./permuted-key.ts";
 
 export const ASYMMETRY_ADVICE =

@@ -3,8 +3,8 @@
 
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
 import { getMessageSchema, type Schema, type Untyped } from "../../../model/schema/schema.ts";
-import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../../model/symmetry/permute.ts";
+import { IDENTITY_PERMUTATION } from "../../../model/semantics/permutation.ts";
+import { permuteValue } from "../../../model/semantics/permute.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
 import type { DecisionLeaf } from "../memo/decision-tree.ts";
 import type { LeafOperation } from "../memo/leaf-operations.ts";

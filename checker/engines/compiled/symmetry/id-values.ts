@@ -13,8 +13,8 @@ import {
   type Schema,
   usesDomain,
 } from "../../../model/schema/schema.ts";
-import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../../model/symmetry/permute.ts";
+import type { Permutation } from "../../../model/semantics/permutation.ts";
+import { permuteValue } from "../../../model/semantics/permute.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import { hashText } from "./hash.ts";
 

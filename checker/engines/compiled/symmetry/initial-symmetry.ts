@@ -2,7 +2,7 @@
 // the states packed, and can pause.
 import { getInitialChoices } from "../../../model/definition/initial-list.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { listSwaps } from "../../../model/symmetry/permutation.ts";
+import { listSwaps } from "../../../model/semantics/permutation.ts";
 import { createAsymmetricInitError } from "../../../model/symmetry/symmetry-check.ts";
 import { createKernel } from "../kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../kernel/listener.ts";

@@ -1,9 +1,9 @@
 // Checks that the abstract spec of a refinement, and the mapping to it, are symmetric too. An image
 // is an abstract state, identified by its number in the `AbstractSpec`.
 import type { Model } from "../../../model/definition/model.ts";
+import type { Permutation } from "../../../model/semantics/permutation.ts";
+import { type IdSwap, listAdjacentSwaps } from "../../../model/semantics/permutation.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
-import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { type IdSwap, listAdjacentSwaps } from "../../../model/symmetry/permutation.ts";
 import {
   PlainRefinementSymmetry,
   SharedDomains,

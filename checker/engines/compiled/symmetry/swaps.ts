@@ -7,8 +7,8 @@ import {
   IDENTITY_PERMUTATION,
   listSwaps,
   type Permutation,
-} from "../../../model/symmetry/permutation.ts";
-import { permuteArguments, permuteValue } from "../../../model/symmetry/permute.ts";
+} from "../../../model/semantics/permutation.ts";
+import { permuteArguments, permuteValue } from "../../../model/semantics/permute.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
 import { InternedStep } from "../memo/action-instances.ts";
 import type { StepLabel } from "../memo/equivariance.ts";

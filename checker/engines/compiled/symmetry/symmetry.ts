@@ -9,10 +9,10 @@
 // - This file connects them to the search, and turns a path of representatives into a real trace.
 import { getLoader } from "../../../model/definition/initial-list.ts";
 import type { Arguments, Model } from "../../../model/definition/model.ts";
+import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/semantics/permutation.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../../../model/semantics/transition-system.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
-import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/symmetry/permutation.ts";
 import {
   createAsymmetricTraceError,
   type EnabledStep,

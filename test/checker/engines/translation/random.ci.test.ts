@@ -16,9 +16,9 @@ import { createTranslator } from "../../../../checker/engines/translation/transl
 import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
+import { listPermutations } from "../../../../checker/model/semantics/permutation.ts";
+import { permuteArguments, permuteState } from "../../../../checker/model/semantics/permute.ts";
 import { isActionEnabled } from "../../../../checker/model/semantics/step.ts";
-import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
-import { permuteArguments, permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import { createRandom, type Random } from "../../../../checker/platform/random.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../../large.ts";

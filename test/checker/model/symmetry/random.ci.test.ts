@@ -22,14 +22,14 @@ import {
 } from "../../../../checker/engines/compiled/symmetry/permuter.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
-import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import {
   listPermutations,
   type Permutation,
-} from "../../../../checker/model/symmetry/permutation.ts";
-import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
+} from "../../../../checker/model/semantics/permutation.ts";
+import { permuteState } from "../../../../checker/model/semantics/permute.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";

@@ -15,10 +15,10 @@ import {
   createGeneralCanonicalizer,
 } from "../../../../checker/engines/compiled/symmetry/canonicalizer.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { listPermutations } from "../../../../checker/model/semantics/permutation.ts";
+import { permuteState } from "../../../../checker/model/semantics/permute.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
-import { listPermutations } from "../../../../checker/model/symmetry/permutation.ts";
-import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import type { Result } from "../../../../checker/result.ts";
 import * as twoPhase from "../../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit/two-phase-commit.ts";

@@ -9,7 +9,7 @@ import { runTraced, tracingStore } from "../../../../../checker/engines/compiled
 import { mixHash } from "../../../../../checker/engines/compiled/symmetry/hash.ts";
 import { SymmetryReduction } from "../../../../../checker/engines/compiled/symmetry/symmetry.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import { listOrderings } from "../../../../../checker/model/symmetry/permutation.ts";
+import { listOrderings } from "../../../../../checker/model/semantics/permutation.ts";
 import { ids, instance, mapOf, range, spec } from "../../../../../specs/language/index.ts";
 import { listSeeds, seedCount } from "../../../../large.ts";
 

@@ -3,7 +3,7 @@ import {
   IDENTITY_PERMUTATION,
   MAX_MEMOIZED,
   memoizeByPermutation,
-} from "../../../../checker/model/symmetry/permutation.ts";
+} from "../../../../checker/model/semantics/permutation.ts";
 
 test("memoizeByPermutation evicts an entry after MAX_MEMOIZED others, even if its key is still alive", () => {
   const compute = vi.fn(({ n }) => `text ${n}`);
