@@ -52,7 +52,7 @@ export interface MultiPaxos {
   readonly refines?: boolean;
   /** Also checks progress. That needs a fixed set of acceptors, and at least as many commands as slots. */
   readonly live?: boolean;
-  /** @deprecated It has no effect. */
+  /** It has no effect, but saved traces and checkpoints name it. */
   readonly strict?: boolean;
 }
 

@@ -37,9 +37,9 @@ export const keepStableNames = (raft: AnySpec): AnySpec => {
   const listed = ACTIONS.filter((name) => name in raft.actions).map((name) => [name, raft.actions[name]]);
   const actions = { ...Object.fromEntries(listed), ...raft.actions };
   const accept = actions.acceptAppendEntriesRequest;
-  if (accept !== undefined) {
-    // Only snapshots make `isKnown` false, but a mutant of any instance may name it.
-    const { sameTerm, follower, isKnown = () => true, ...others } = accept.guard;
+  if (accept?.guard.isKnown !== undefined) {
+    // The conditions that follow read the log, so a server first asks whether its snapshot has replaced that part.
+    const { sameTerm, follower, isKnown, ...others } = accept.guard;
     actions.acceptAppendEntriesRequest = { ...accept, guard: { sameTerm, follower, isKnown, ...others } };
   }
   const invariants = arrangeProperties(INVARIANTS, raft.invariants);

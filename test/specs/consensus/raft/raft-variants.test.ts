@@ -1,10 +1,8 @@
 // Raft's variants are stacked on one another. These tests cover the combinations that no instance has.
 import { expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../../../checker/check/check.ts";
-import { lateAppend } from "../../../../specs/consensus/raft/raft.instances.ts";
 import { instance } from "../../../../specs/consensus/raft/raft-instance.ts";
 import { raft } from "../../../../specs/consensus/raft/variants/raft-variants.ts";
-import { mutant } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
@@ -39,13 +37,4 @@ test.each([
   [{ requests: true, membership: "single" }, /cannot be combined/],
 ] as const)("the constants %j are refused", (options, message) => {
   expect(() => raft({ ...size, ...options })).toThrow(message);
-});
-
-test("a mutant may name the condition isKnown of an instance without snapshots", () => {
-  const isKnown = () => false;
-  const { spec } = mutant(lateAppend, "a follower accepts nothing", {
-    actions: { acceptAppendEntriesRequest: { guard: { isKnown } } },
-    breaks: "committed",
-  });
-  expect(spec.actions.acceptAppendEntriesRequest.guard).toMatchObject({ isKnown });
 });
