@@ -1,6 +1,6 @@
 // Compares the implementations that `quorate list` shows with the catalogue, the commands and the
 // files.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import {
@@ -23,11 +23,7 @@ const commands = [
 ];
 const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
-/** `quorate/crdt` is an entry of the package, `quorate/impl/a/b` a file. */
-const isModule = (name: string): boolean => {
-  const path = name.replace(/^quorate\//, "./");
-  return path in exports || existsSync(join(ROOT, `${path}.ts`));
-};
+const isModule = (name: string): boolean => name.replace(/^quorate\//, "./") in exports;
 
 test("every implemented protocol is in the catalogue (set `of` in its row if the names differ)", () => {
   expect(IMPLEMENTED_PROTOCOLS.filter((protocol) => !protocols.includes(protocol))).toEqual([]);
