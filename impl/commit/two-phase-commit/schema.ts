@@ -285,7 +285,6 @@ export type Report = Variant<Message, "Report">;
 export type InheritedTransaction = Variant<CommitRecord, "succeeded">["inherited"][number];
 export type Redo = Variant<CommitRecord, "prepared">["redo"][number];
 export type CoordinatorCheckpoint = Omit<Variant<CommitRecord, "coordinatorCheckpoint">, "type">;
-export type ParticipantCheckpoint = Omit<Variant<CommitRecord, "participantCheckpoint">, "type">;
 
 /** The timers of the schema, as the runtime names them. */
 export type Timer = `transaction ${TransactionKey}` | `locked ${TransactionKey}`;

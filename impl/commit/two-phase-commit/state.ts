@@ -1,6 +1,5 @@
 // The in-memory state of the coordinator and of a participant (a store).
 
-import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
@@ -155,23 +154,9 @@ export interface Participant {
 
 export type Site = Coordinator | Participant;
 
-/** The state together with the kit's fields, as mappings and programs see it. */
+/** The state together with the kit's fields, as the mappings with a view see it. */
 export interface CoordinatorState extends KitFields, Readonly<Coordinator> {}
 export interface ParticipantState extends KitFields, Readonly<Participant> {}
-
-export const flattenState = ({
-  state,
-  self,
-  lsn,
-  durable,
-  discarded,
-}: NodeMemory<Site>): CoordinatorState | ParticipantState => ({
-  ...state,
-  self,
-  lsn,
-  durable,
-  discarded,
-});
 
 // The limits of what a replacement store knows.
 

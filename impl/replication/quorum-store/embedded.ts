@@ -4,14 +4,12 @@ import { type ClientOptions, connect } from "../../kit/client.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { START_OPTION_NAMES } from "../../kit/start-options.ts";
-import { withStateView } from "../../kit/state-view.ts";
-import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
+import type { RunningNode } from "../../runtime/server/running-node.ts";
 import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
-import { type QuorumStoreConfig, type QuorumStoreOptions, quorumStoreConfig } from "./config.ts";
-import type { QuorumStore } from "./protocol.ts";
+import { type QuorumStoreOptions, quorumStoreConfig } from "./config.ts";
+import type { KitQuorumStore } from "./protocol.ts";
 import type { Command, Result } from "./schema.ts";
 import { warnAfterSmallWrites } from "./small-write-warning.ts";
-import { flattenState } from "./state.ts";
 import { store } from "./store.ts";
 import { wire } from "./validation.ts";
 
@@ -49,7 +47,7 @@ export interface StoreOptions extends CommonStartOptions {
 }
 
 /** A store whose node runs in this process. */
-export interface StartedStore extends Store, NodeHandle<QuorumStore> {}
+export interface StartedStore extends Store, NodeHandle<KitQuorumStore> {}
 
 /**
  * Starts a node in this process. Requests to it need no connection. Rejects with a `LogError` or a
@@ -61,7 +59,7 @@ export const startStore = async (options: StoreOptions): Promise<StartedStore> =
   const { node } = await start(store, options as CommonStartOptions);
   return {
     ...createStoreClient((command) => node.request(command, options.timeoutMs), node.stop),
-    ...createNodeHandle(withStateView(node, flattenState)),
+    ...createNodeHandle(node as RunningNode<KitQuorumStore>),
   };
 };
 
@@ -75,7 +73,3 @@ const createStoreClient = (
   request: (command: Command) => Promise<Result>,
   close: () => Promise<void>,
 ): Store => ({ ...warnAfterSmallWrites(wire.calls(request)), close }) as Store;
-
-/** Returns limits that fit the largest request, which is a `cas` with two values. */
-export const getRequestLimits = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
-  limitsForText(2 * limits.value);

@@ -1,5 +1,4 @@
 // The in-memory state of a quorum store node, in its roles as replica and coordinator.
-import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
 import type { Copies, Copy, Lineage, Version } from "./copies.ts";
@@ -131,7 +130,7 @@ export interface Replica {
   writes: Writes;
 }
 
-/** The node's state together with the kit's fields, as mappings and programs see it. */
+/** The node's state together with the kit's fields, as the mappings with a view see it. */
 export interface StoreState extends Readonly<Replica> {
   readonly self: NodeId;
 
@@ -147,21 +146,3 @@ export interface StoreState extends Readonly<Replica> {
   /** Messages to this node itself that wait for the log. The runtime holds those to other nodes. */
   readonly loopback: readonly { readonly message: Message; readonly after: Lsn }[];
 }
-
-export const flattenState = ({
-  state,
-  self,
-  lsn,
-  durable,
-  discarded,
-  rewriting,
-  toItself,
-}: NodeMemory<Replica>): StoreState => ({
-  ...state,
-  self,
-  lsn,
-  durable,
-  discarded,
-  checkpoint: rewriting as Checkpoint | null,
-  loopback: toItself as StoreState["loopback"][number][],
-});

@@ -33,7 +33,7 @@ import {
 } from "./abstraction.mapping.ts";
 import { coordinatorChoices, participantChoices, toHints } from "./view-hints.mapping.ts";
 
-export { commitConstants, type TrackedTransfer as Looked } from "./abstraction.mapping.ts";
+export { commitConstants } from "./abstraction.mapping.ts";
 
 export const twoPhaseCommitMapping =
   (tracked: TrackedTransfer) =>

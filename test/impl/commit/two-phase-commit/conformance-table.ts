@@ -7,12 +7,12 @@ import {
   twoPhaseCommitMapping,
 } from "../../../../impl/commit/two-phase-commit/conformance/view.mapping.ts";
 import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
-import { flattenState, type Site } from "../../../../impl/commit/two-phase-commit/state.ts";
+import type { Site } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";
 import type { Table } from "../../kit/conformance-types.ts";
+import { mappingWithStateView } from "../../kit/state-view.ts";
 import {
   accountRef,
   accountsModel,
@@ -22,6 +22,7 @@ import {
   commitWithAccounts as protocol,
   transfer,
 } from "./accounts.ts";
+import { flattenState } from "./flatten-state.ts";
 import { findUnfinishedTransaction, findViolation } from "./invariants.ts";
 import { drawTransfer } from "./workloads.ts";
 

@@ -12,14 +12,12 @@ import type {
   TwoPhaseCommit,
 } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
-import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import {
   PRESUMED,
   type Presumed,
   variants,
 } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-commit/two-phase-commit-replacement.ts";
 import { instance } from "../../../../specs/language/index.ts";
@@ -27,7 +25,9 @@ import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";
 import { followRandomWalks } from "../../kit/disk-loss-system.ts";
+import { mappingWithStateView } from "../../kit/state-view.ts";
 import { createReplacementSystem, type DiskLossOptions } from "./disk-loss-system.ts";
+import { flattenState } from "./flatten-state.ts";
 import { balance, createCommitCore, TestSite, tx } from "./test-site.ts";
 
 const correctCore = createCommitCore();

@@ -15,7 +15,6 @@ import type {
   Result,
   Transfer,
 } from "../../../../impl/commit/two-phase-commit/schema.ts";
-import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import {
   type TransactionId,
   toKey,
@@ -23,6 +22,7 @@ import {
 import { createPureCore } from "../../../../impl/kit/create-core.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { NodeDriver } from "../../kit/node-driver.ts";
+import { flattenState } from "./flatten-state.ts";
 
 export const createCommitCore = (protocol = commit) =>
   createPureCore(protocol) as unknown as Core<KitTwoPhaseCommit>;

@@ -1,6 +1,5 @@
 // The conformance table of the quorum store.
 
-import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import {
   type QuorumStoreOptions,
   quorumStoreConfig,
@@ -12,11 +11,13 @@ import {
   registerConstants,
 } from "../../../../impl/replication/quorum-store/conformance/register.mapping.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
-import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
+import type { Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import type { Table } from "../../kit/conformance-types.ts";
 import { registerCommand } from "../../kit/register.ts";
+import { mappingWithStateView } from "../../kit/state-view.ts";
+import { flattenState } from "./flatten-state.ts";
 import { get, put } from "./test-node.ts";
 import { drawAnyKeyCommand, drawGetOrPut, QUORUMS, SMALL_LIMITS, storeModel } from "./workloads.ts";
 

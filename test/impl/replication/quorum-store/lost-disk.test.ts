@@ -10,6 +10,7 @@ import { expect, test } from "vitest";
 import { createLiveCore } from "../../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { FENCE } from "../../../../impl/replication/quorum-store/joining.ts";
+import type { KitQuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
@@ -18,16 +19,7 @@ import { linearizable } from "../../../../specs/histories/consistency.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { simulateCoreDiskLoss } from "../../kit/disk-loss-simulation.ts";
 import { listFixedSeeds } from "../../kit/fixed-seeds.ts";
-import {
-  copy,
-  createStoreCore,
-  get,
-  type KitQuorumStore,
-  op,
-  parseVersion,
-  put,
-  TestNode,
-} from "./test-node.ts";
+import { copy, createStoreCore, get, op, parseVersion, put, TestNode } from "./test-node.ts";
 
 const config = quorumStoreConfig({ nodes: ["a", "b", "c"] });
 const correctCore = createStoreCore(store, createLiveCore);

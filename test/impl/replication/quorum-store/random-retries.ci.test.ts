@@ -1,13 +1,15 @@
 // Random runs in which clients resend their requests. retries.ci.test.ts has the exhaustive ones.
+
 import { expect, test } from "vitest";
 import {
   type ClientOperation,
   extendHistory,
   findHistoryViolation,
 } from "../../../../checker/testing/protocol/histories.ts";
+import type { KitQuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
-import { createStoreCore, type KitQuorumStore } from "./test-node.ts";
+import { createStoreCore } from "./test-node.ts";
 import { createStoreWorkload, storeModel } from "./workloads.ts";
 
 test("random runs with retries and faults are linearizable", () => {

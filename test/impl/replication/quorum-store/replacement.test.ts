@@ -3,12 +3,13 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../../checker/report/conformance-text.ts";
-import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { registerConstants } from "../../../../impl/replication/quorum-store/conformance/register.mapping.ts";
 import { replacementMapping } from "../../../../impl/replication/quorum-store/conformance/replacement.mapping.ts";
-import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
-import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
+import type {
+  KitQuorumStore,
+  QuorumStore,
+} from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-store/quorum-register-faults.ts";
@@ -17,8 +18,10 @@ import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
 import { createDiskLossSystem, followRandomWalks } from "../../kit/disk-loss-system.ts";
 import { listFixedSeeds } from "../../kit/fixed-seeds.ts";
+import { mappingWithStateView } from "../../kit/state-view.ts";
 import { hasTurn } from "../../kit/turns.ts";
-import { createStoreCore, type KitQuorumStore } from "./test-node.ts";
+import { flattenState } from "./flatten-state.ts";
+import { createStoreCore } from "./test-node.ts";
 
 const correctCore = createStoreCore();
 const config = quorumStoreConfig({ nodes: ["a", "b", "c"], catchUp: false, retry: { times: 1 } });

@@ -1,8 +1,8 @@
 // Runs in which clients resend their requests, which the clients of a conformance table never do.
 // A write must take effect only once, even across restarts and checkpoints.
+
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
-import { mappingWithStateView } from "../../../../impl/kit/conformance/state-view.mapping.ts";
 import {
   type QuorumStoreOptions,
   quorumStoreConfig,
@@ -12,15 +12,19 @@ import {
   type Register,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/conformance/register.mapping.ts";
-import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
+import type {
+  KitQuorumStore,
+  QuorumStore,
+} from "../../../../impl/replication/quorum-store/protocol.ts";
 import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
-import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-store/quorum-register-faults.ts";
 import { listBugsFoundBy, withDiscardRule } from "../../kit/seeded-rules.ts";
+import { mappingWithStateView } from "../../kit/state-view.ts";
 import { bugs, withRules } from "./bugs.ts";
-import { createStoreCore, get, type KitQuorumStore, put } from "./test-node.ts";
+import { flattenState } from "./flatten-state.ts";
+import { createStoreCore, get, put } from "./test-node.ts";
 
 interface Scenario {
   readonly options: QuorumStoreOptions;

@@ -31,7 +31,7 @@ test("startStore opens copies that have a lineage, and a cas continues from them
   cpSync(join(import.meta.dirname, "stored-lineage"), data, { recursive: true });
   const store = await startStore({ data, initialise: false });
   const version = { counter: 2, node: "a" };
-  expect(getStored(store.node.state.copies, "colour")?.copy).toMatchObject({
+  expect(getStored(store.node.state.state.copies, "colour")?.copy).toMatchObject({
     value: "green",
     lineage: { version, since: { counter: 1 }, winners: [version] },
   });

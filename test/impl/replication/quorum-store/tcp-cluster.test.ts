@@ -1,9 +1,11 @@
 // Three real nodes in one process, with TCP on loopback and logs in files.
+
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { getStored } from "../../../../impl/replication/quorum-store/copies.ts";
+import type { KitQuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import {
   isCommand,
   isMessage,
@@ -14,7 +16,7 @@ import { connect } from "../../../../impl/runtime/tcp/client.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { closedAddress, fastLimits, loopback } from "../../runtime/tcp/echo-nodes.ts";
-import { createStoreCore, type KitQuorumStore } from "./test-node.ts";
+import { createStoreCore } from "./test-node.ts";
 
 const names = ["a", "b", "c"];
 const cluster = "store";

@@ -2,13 +2,12 @@
 // kit/node-driver.ts explains the lines that the node returns.
 
 import { createPureCore } from "../../../../impl/kit/create-core.ts";
-import type { NodeMemory } from "../../../../impl/kit/node-memory.ts";
 import {
   type QuorumStoreOptions,
   quorumStoreConfig,
 } from "../../../../impl/replication/quorum-store/config.ts";
 import type { Copy, Version } from "../../../../impl/replication/quorum-store/copies.ts";
-import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
+import type { KitQuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type {
   Get,
   Message,
@@ -17,16 +16,10 @@ import type {
   Result,
   StoreRecord,
 } from "../../../../impl/replication/quorum-store/schema.ts";
-import { flattenState, type Replica } from "../../../../impl/replication/quorum-store/state.ts";
 import { store } from "../../../../impl/replication/quorum-store/store.ts";
 import type { Core, Durable } from "../../../../impl/runtime/core.ts";
 import { NodeDriver } from "../../kit/node-driver.ts";
-
-/** The store's types as the kit runs them. */
-export interface KitQuorumStore extends Omit<QuorumStore, "state" | "timer"> {
-  readonly state: NodeMemory<Replica>;
-  readonly timer: string;
-}
+import { flattenState } from "./flatten-state.ts";
 
 export const createStoreCore = (protocol = store, createCore = createPureCore) =>
   createCore(protocol) as unknown as Core<KitQuorumStore>;

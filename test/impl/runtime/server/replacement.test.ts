@@ -16,8 +16,7 @@ import { until } from "../../../support/until.ts";
 const startPaxos = (options: CommonStartOptions) => start(casPaxos, options);
 type Node = Awaited<ReturnType<typeof startStore | typeof startPaxos>>;
 
-const isJoined = ({ node: { state } }: Node): boolean =>
-  ("state" in state ? state.state : state).joining === null;
+const isJoined = ({ node }: Node): boolean => node.state.state.joining === null;
 const listOldLogs = (folder: string): string[] =>
   readdirSync(folder).filter((name) => name.startsWith(".old"));
 const readLogFiles = (folder: string): Buffer[] =>

@@ -1,7 +1,8 @@
 // Reuses a mapping for a protocol whose nodes keep the same state in another form.
+
+import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
+import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { AnySpec, Mapping } from "../../../specs/language/index.ts";
-import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
-import type { Protocol } from "../../runtime/core.ts";
 
 /** Adapts a mapping, by converting each node's state with `toView` before the mapping sees it. */
 export const mappingWithStateView = <D extends AnySpec, P extends Protocol, Q extends Protocol>(
