@@ -10,7 +10,6 @@ import type { CheckOptions, Result } from "../result.ts";
 import type { Cost, Search, SearchTimes } from "../search/search.ts";
 import type { EngineRun } from "./engine-run.ts";
 import { findCapturedConstants } from "./node-features.ts";
-import { needsExactSearch } from "./side-budgets.ts";
 
 const MAX_PROFILE_ENTRIES = 5;
 /** With fewer paths, a memo is as good as a diagram, so its lack needs no explanation. */
@@ -36,8 +35,7 @@ export const buildGrowth = async (
     stoppedBy,
     states,
     seconds,
-    merged,
-  }: Pick<Result, "verdict" | "stoppedBy" | "states" | "seconds" | "merged">,
+  }: Pick<Result, "verdict" | "stoppedBy" | "states" | "seconds">,
   options: CheckOptions,
 ): Promise<Pick<Result, "growth">> => {
   const isTooLarge =
@@ -51,10 +49,7 @@ export const buildGrowth = async (
     isHurried ? MAX_HURRIED_STATES : MAX_MEASURED_STATES,
   );
   const sources = PROGRAM_CHECKS in model.spec ? await listSources(model) : undefined;
-  const hasAuto = options.engine === "auto" || model.instance.options.engine === "auto";
-  const mayMerge =
-    !hasAuto && !merged?.isFinished && !needsExactSearch(model, { ...options, profile: false });
-  return { growth: explainGrowth(model, search, counter, sources, mayMerge) };
+  return { growth: explainGrowth(model, search, counter, sources) };
 };
 
 /** If merging did not finish, the nodes' own states are too many, and fewer messages would not help. */

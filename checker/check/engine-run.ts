@@ -28,6 +28,10 @@ export interface EngineRun {
   readonly graph?: ExploredGraph | undefined;
 }
 
+/** Whether states were left out on purpose, by partial order reduction or merged messages. */
+export const isReduced = ({ evidence, details }: EngineRun): boolean =>
+  !evidence.isExhaustive || (details?.partialOrder?.skipped ?? 0) > 0;
+
 /** Returns the options for the rest of a check that has already run for some seconds. */
 export const skipSeconds = (options: CheckOptions, elapsed: number): CheckOptions => {
   const { seconds, onProgress } = options;

@@ -1,4 +1,4 @@
-// Random runs that advance in turns beside the other searches of the engine "auto". They reach a bug
+// Random runs that advance in turns beside the other searches of a check. They reach a bug
 // that is too deep for those, such as five nodes that get stuck, but they prove nothing.
 
 import { getInitialChoices } from "../model/definition/initial-list.ts";

@@ -3,6 +3,7 @@
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Result } from "../result.ts";
 import { skipSeconds } from "./engine-run.ts";
+import { NO_FINISH_CHECK_OPTION } from "./finish-check.ts";
 
 /** These engines are chosen because the exact search is too large, so it gets only a few seconds. */
 const MAX_RECORDED_STATES = 1_000_000;
@@ -13,7 +14,9 @@ export const compareWithRecordedSearch = async (
   result: Result,
   options: CheckOptions,
   checkExactly: (options: CheckOptions) => Promise<Result>,
-): Promise<Partial<Pick<Result, "mismatches" | "skipped">>> => {
+): Promise<
+  Partial<Pick<Result, "mismatches" | "skipped" | "verdict" | "stoppedBy" | "message">>
+> => {
   const { engine, verdict, expected, mismatches, skipped = [] } = result;
   const { expect: { states = 0 } = {}, engine: declared } = instance.options;
   if ((engine !== "merged" && engine !== "symbolic") || verdict !== expected) return {};
@@ -36,16 +39,22 @@ export const compareWithRecordedSearch = async (
   const maxStates = states > 0 && !mayBeMergedRecord ? states + 1 : MAX_RECORDED_STATES;
   const exact = await checkExactly({
     engine: "compiled",
+    [NO_FINISH_CHECK_OPTION]: true,
     states: Math.max(maxStates, MAX_RECORDED_STATES / 10),
     ...(seconds !== undefined && { seconds }),
     ...(memory !== undefined && { memory }),
     ...(signal && { signal }),
-  });
+  } as CheckOptions);
   if (exact.verdict === verdict && exact.stoppedBy === undefined) {
     if (!mayBeMergedRecord) return { mismatches: exact.mismatches, skipped: others };
     return { mismatches: exact.mismatches.filter(({ what }) => what === "breaks") };
   }
-  if (exact.stoppedBy !== "states" || maxStates !== states + 1) return {};
+  const { stoppedBy } = exact;
+  if (verdict === "verified" && (stoppedBy === "time" || stoppedBy === "interrupted")) {
+    const message = `the recorded counts were not compared, because ${exact.message}`;
+    return { verdict: "incomplete", stoppedBy, message };
+  }
+  if (stoppedBy !== "states" || maxStates !== states + 1) return {};
   return {
     mismatches: [...mismatches, { what: "states", expected: states, found: result.states }],
   };

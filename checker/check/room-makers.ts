@@ -13,7 +13,7 @@ import { listArguments } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { Search } from "../search/search.ts";
 import { recordStateReads } from "../trace/explain/state-reads.ts";
-import { mayEffectReadNetwork } from "./growth/merged-advice.ts";
+import { mayEffectReadNetwork } from "./growth/network-reads.ts";
 import { sampleStates, tryProbe } from "./growth/probes.ts";
 
 /** `undecided` is a state from which no run without faults finishes within the bounds. */

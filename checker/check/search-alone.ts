@@ -1,11 +1,15 @@
-// The end of the engine "auto" once the exact search has run out of states or memory: merging goes on
+// The end of a check once the exact search has run out of states or memory: merging goes on
 // within the same limits, and the random runs keep their share of its work.
 import type { CheckOptions } from "../result.ts";
 import { skipSeconds } from "./engine-run.ts";
 import type { Evidence } from "./evidence.ts";
 import type { MergedTurns } from "./merged-turns.ts";
 import type { RandomTurns } from "./random-turns.ts";
-import { MIN_MERGED_STEPS, RANDOM_SHARE_OF_MERGED_STEPS, TURNS } from "./side-budgets.ts";
+import {
+  GROWTH_BETWEEN_TURNS,
+  MIN_MERGED_STEPS,
+  RANDOM_SHARE_OF_MERGED_STEPS,
+} from "./side-budgets.ts";
 
 /** It holds no reference to the exact search, so that one's memory can be freed first. */
 export interface RemainingSearches {
@@ -25,7 +29,7 @@ export const searchAlone = async (
   let { seconds } = exact;
   merged.noteEnd(exact);
   do {
-    const maxWork = TURNS.auto.growth * merged.work + MIN_MERGED_STEPS;
+    const maxWork = GROWTH_BETWEEN_TURNS * merged.work + MIN_MERGED_STEPS;
     seconds += await merged.take(maxWork, skipSeconds(options, seconds));
     if (merged.hasFailure || merged.isDecided) break;
     random.noteDecided(merged.listProved());

@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { readVersion } from "../loader/version.ts";
-import type { CiFinding, FileLocation, FindingText } from "../report/ci/findings.ts";
+import type { CiFinding, FileLocation } from "../report/ci/findings.ts";
 import { formatGithubAnnotations } from "../report/ci/github.ts";
 import { formatJobSummary, type SummaryEntry } from "../report/ci/job-summary.ts";
 import { formatJunitReport } from "../report/ci/junit.ts";
@@ -31,8 +31,6 @@ interface ResultExtras {
   readonly listWarnings: () => readonly string[];
   /** The result as the user has seen it. */
   readonly printedText?: string;
-  /** Describes the trace that belongs to a warning, if it has one. */
-  readonly getWarningTrace?: (warning: string, root: string) => FindingText | undefined;
 }
 
 /**
@@ -74,7 +72,7 @@ export class CiReporter {
   add(
     result: ResultSummary,
     collect: (root: string) => readonly CiFinding[],
-    { instance, details, listWarnings, printedText, getWarningTrace }: ResultExtras,
+    { instance, details, listWarnings, printedText }: ResultExtras,
   ): void {
     const isReporting = this.#annotates || this.#flags.reporter !== undefined;
     if (!isReporting && !this.#flags.failOnWarnings) return;
@@ -88,10 +86,7 @@ export class CiReporter {
     }));
     this.#reported.push({
       result,
-      findings: [
-        ...findings,
-        ...warnings.map((one) => ({ ...one, ...getWarningTrace?.(one.message, this.#root) })),
-      ],
+      findings: [...findings, ...warnings],
       ...(instance && { instance }),
     });
   }

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { isScenario } from "../model/definition/scenario.ts";
 import { CatalogueOverview } from "../report/catalogue-overview.ts";
 import { hasSiblingIn } from "../report/caveat-text.ts";
-import { collectFindings, createCiContext, describeTrace } from "../report/ci/findings.ts";
+import { collectFindings } from "../report/ci/findings.ts";
 import { chooseColors } from "../report/colors.ts";
 import { formatResultJson } from "../report/json-output.ts";
 import {
@@ -15,13 +15,7 @@ import {
   type ResultSummary,
 } from "../report/last-line.ts";
 import { QuickOverview } from "../report/quick-overview.ts";
-import {
-  formatBriefResult,
-  formatExplainedTrace,
-  formatResult,
-  listWarnings,
-} from "../report/result-text.ts";
-import { isStuckWarning } from "../report/stuck-text.ts";
+import { formatBriefResult, formatExplainedTrace, formatResult } from "../report/result-text.ts";
 import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { Result, Trace } from "../result.ts";
 import type { CiReporter } from "./ci-reporter.ts";
@@ -155,12 +149,8 @@ export class ResultPrinter {
     reporter.add(result, (root) => collectFindings(result, instance, root, hide), {
       instance,
       details: mayBeTypeError ? typeErrors.printForInstance(instance) : [],
-      listWarnings: () => this.#listWarnings(printed),
+      listWarnings: () => result.warnings ?? [],
       printedText: json ? "" : text,
-      getWarningTrace: (warning, root) =>
-        result.stuckRun && isStuckWarning(warning)
-          ? describeTrace(result.stuckRun, createCiContext(instance, root, hide))
-          : undefined,
     });
   }
 
@@ -179,7 +169,7 @@ export class ResultPrinter {
 
   #format(checked: SavedResult): string {
     const { result, instance, saved } = checked;
-    if (this.#flags.json) return formatResultJson(result, saved.files, this.#listWarnings(checked));
+    if (this.#flags.json) return formatResultJson(result, saved.files, result.warnings);
     const context = this.#createContext(checked);
     const isBrief = this.#omitsExpectedTraces() && isAsExpected(result);
     if (!isBrief) return formatResult(result, context).join("\n");
@@ -195,10 +185,6 @@ export class ResultPrinter {
     return targets.length === 0 || (this.#flags.mutant === undefined && targets.every(isFolder));
   }
 
-  #listWarnings(checked: SavedResult): readonly string[] {
-    return listWarnings(checked.result, this.#createContext(checked));
-  }
-
   #createContext({ instance, saved }: SavedResult) {
     return {
       ...createStdoutContext(saved, instance, this.#run.cwd),
@@ -211,13 +197,12 @@ export class ResultPrinter {
 const listTraces = ({
   violations,
   witnessRuns = [],
-  stuckRun,
   fullNetworkRun,
   risingRun,
 }: Result): Trace[] => [
   ...violations,
   ...witnessRuns,
-  ...[stuckRun, fullNetworkRun, risingRun].filter((run) => run !== undefined),
+  ...[fullNetworkRun, risingRun].filter((run) => run !== undefined),
 ];
 
 /** A folder may be outside the project, where the name of a target does not find it. */

@@ -7,14 +7,12 @@ import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { describeScenario } from "../model/definition/scenario.ts";
 import type { PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { Trace } from "../result.ts";
-import { removeAcceptedWarnings } from "../source/accepted-warnings.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
 import { createErrorLocator, type ErrorLocator } from "../source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "../source/original-text.ts";
-import { findInstanceModule, locateSpec } from "../source/spec-location.ts";
+import { findInstanceModule } from "../source/spec-location.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { listPileUpRemedies } from "./pile-up-remedies.ts";
-import { formatStuckWarning } from "./stuck-text.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 import { createMessageFormatter, type MessageLines } from "./trace-text.ts";
 
@@ -39,8 +37,8 @@ export interface ReportContext {
   /** For a loop that needs a full network, lists the edits that would leave fewer messages in it. */
   readonly listRemedies?: (trace: Trace) => readonly PileUpRemedy[] | undefined;
   readonly locateError?: ErrorLocator;
-  /** Returns the warning about a `stuckRun`, unless a comment accepts it. */
-  readonly listStuckWarnings?: (stuckRun: Trace) => readonly string[];
+  /** For a run that cannot finish, finds the `file:line` of the step at which the first process waits. */
+  readonly locateWait?: (trace: Trace) => string | undefined;
   readonly findOriginal?: OriginalTextFinder;
   /** Returns the command that replays a trace, or the reason why there is none. */
   readonly getReplayCommand: (trace: Trace) => string | undefined;
@@ -87,8 +85,10 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
-    listStuckWarnings: (run) =>
-      removeAcceptedWarnings([locateStuckWarning(run, instance, cwd)], cwd),
+    locateWait: ({ why }) => {
+      const action = why?.waiting?.at(0)?.actions.at(-1);
+      return action && createDefinitionFinder(module, instance.spec, cwd, ["actions"])(action)?.at;
+    },
   };
 };
 
@@ -103,12 +103,3 @@ const describeUnnamedConstants = ({ name, constants }: Instance<AnySpec>): strin
 /** The first line of a report. */
 export const formatHeading = (target: string, { unnamedConstants }: ReportContext): string =>
   escapeControlCharacters(unnamedConstants ? `${target} (${unnamedConstants})` : target);
-
-/** The warning points to the step at which the first process waits, or else to the spec. */
-const locateStuckWarning = (run: Trace, instance: Instance<AnySpec>, cwd: string): string => {
-  const { spec } = instance;
-  const findAction = createDefinitionFinder(findInstanceModule(instance), spec, cwd, ["actions"]);
-  const action = run.why?.waiting?.at(0)?.actions.at(-1);
-  const at = (action && findAction(action)?.at) || locateSpec(instance, cwd);
-  return `${at}: ${formatStuckWarning(run)}`;
-};

@@ -33,7 +33,6 @@ export const formatResultJson = (
     ...(warnings.length === 0 ? {} : { warnings }),
     violations: result.violations,
     ...(result.witnessRuns === undefined ? {} : { witnessRuns: result.witnessRuns }),
-    ...(result.stuckRun === undefined ? {} : { stuckRun: result.stuckRun }),
     fullNetworkRun: result.fullNetworkRun,
     risingRun: result.risingRun,
     ...(saved.length === 0 ? {} : { saved }),

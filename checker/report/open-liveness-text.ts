@@ -26,10 +26,10 @@ export const buildSimulateRow = (result: Result, spec: AnySpec | undefined): Row
   const hasUnseenRuns = stoppedBy !== undefined || engine === "merged";
   if (open.length === 0 || !hasUnseenRuns) return ["try", ""];
   const names = escapeControlCharacters(formatList(open));
-  // A result does not say whether the engine was "auto", only that merging has had a turn.
-  const mayBeAuto = merged !== undefined && engine !== "merged";
-  const share = mayBeAuto
-    ? '\nthe engine "auto" already tries such runs, but only for a small share of its time'
+  // Random runs take turns wherever merging does.
+  const hadTurns = merged !== undefined && engine !== "merged";
+  const share = hadTurns
+    ? "\nthe check already tries such runs, but only for a small share of its time"
     : "";
   return [
     "try",

@@ -32,7 +32,7 @@ const addAdvice = (reason: string, engine: Result["engine"]): string => {
   // If the check has merged messages by itself, no option brings these checks back.
   const isMergedByChoice = reason === MERGED_ENGINE_USED && engine === "merged";
   if (isMergedByChoice || reason === "the symbolic engine was used")
-    return `${reason}; also check a small instance with --engine auto`;
+    return `${reason}; also check a small instance with the default engine`;
   if (reason === "partial order reduction was used") return `${reason}; omit --partial-order`;
   return reason
     .replace(/^deadlock is allowed: (.*)$/s, 'the instance has deadlockAllowed ("$1")')

@@ -4,10 +4,9 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import type { Trace, Wait } from "../result.ts";
 import { decodeEscapes, type OriginalTextFinder } from "../source/original-text.ts";
 import { describeRead } from "./read-text.ts";
-import { formatCount, formatList, indent } from "./text-layout.ts";
+import { formatList, indent } from "./text-layout.ts";
 import { formatValue } from "./value-text.ts";
 
-const CANNOT_FINISH = "the spec can no longer finish";
 const MAX_READS = 6;
 
 interface WaitContext {
@@ -17,15 +16,14 @@ interface WaitContext {
 
 export const isStuckRun = ({ why }: Trace): boolean => why?.waiting !== undefined;
 
-/** The text of the warning about a result's `stuckRun`. */
-export const formatStuckWarning = ({ steps }: Trace): string => {
-  const when =
-    steps.length === 1 ? "from the start" : `after ${formatCount(steps.length - 1, "action")}`;
-  return `${when}, ${CANNOT_FINISH}. If nothing more needs to happen there, declare it with terminal: (s) => …`;
+/** Says what to write if the author means the spec to stay in such a state. */
+export const formatTerminalAdvice = (spec: AnySpec | undefined): string => {
+  const hasTerminal = spec?.terminal !== undefined && !Reflect.get(spec.terminal, "isGenerated");
+  const edit = hasTerminal
+    ? "add it to terminal: (s) => … || …"
+    : "declare it with terminal: (s) => …";
+  return `If this is a valid final state, ${edit}`;
 };
-
-export const isStuckWarning = (warning: string): boolean =>
-  warning.includes(`, ${CANNOT_FINISH}. `);
 
 /** Says for each process what it repeats forever, or what blocks it. */
 export const formatWaits = (waits: readonly Wait[], context: WaitContext): string[] =>

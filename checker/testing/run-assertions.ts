@@ -40,6 +40,8 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
   readonly loop?: number;
   /** Actions of the loop that are assumed to end, but that the spec waits for and so may repeat. */
   readonly forced?: readonly (keyof ActionsOf<D> & string)[];
+  /** For `"deadlock"`: actions may be enabled in the last state, but no run from it can finish. */
+  readonly cannotFinish?: boolean;
 }
 
 /**
@@ -89,7 +91,7 @@ interface FittedRun {
 /** Checks all steps before any is taken, so that a disabled step cannot hide a later misfit. */
 const fitRun = (
   instance: Instance<AnySpec>,
-  { property, initial = 0, steps, loop, forced }: WrittenRun,
+  { property, initial = 0, steps, loop, forced, cannotFinish }: WrittenRun,
 ): FittedRun => {
   const model = buildModel(instance, [property], false);
   const fitted = steps.map(([action, args = {}], index) => {
@@ -119,6 +121,7 @@ const fitRun = (
     property,
     ...(loop !== undefined && { loop }),
     ...(forced !== undefined && { why: { because: [], forced } }),
+    ...(cannotFinish && { why: { because: [], waiting: [] } }),
   };
   return { model, claim, initial, steps: fitted };
 };

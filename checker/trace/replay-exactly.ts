@@ -6,6 +6,7 @@ import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "./confirm-trace.ts";
+import { isUnfinishable } from "./stuck-trace.ts";
 import { findFormatError } from "./validate-trace.ts";
 
 /** The outcome of `replay`. */
@@ -61,9 +62,10 @@ export const refute = (error: unknown): ReplayResult => ({
 const formatActionCount = ({ steps: { length } }: Trace): string =>
   length === 2 ? "1 action" : `${length - 1} actions`;
 
-const describeEnding = ({ kind, property }: Trace, model: Model): string => {
+const describeEnding = (trace: Trace, model: Model): string => {
+  const { kind, property } = trace;
+  if (isUnfinishable(trace)) return "the spec can no longer finish";
   if (kind === "deadlock") return "no action is enabled";
-  if (kind === "liveness" && property === undefined) return "the spec can no longer finish";
   if (kind === "witness") return `${property} is reached`;
   return `${property} of ${model.spec.name} does not hold`;
 };

@@ -4,7 +4,11 @@ import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { TOP, textOf } from "./pages.ts";
 
-const SOURCES = ["test/bench/credit-holds.ts", "test/checker/language/inductive-invariant.test.ts"];
+const SOURCES = [
+  "test/bench/batch-job.ts",
+  "test/bench/credit-holds.ts",
+  "test/checker/language/inductive-invariant.test.ts",
+];
 
 test.each(SOURCES)("the shipped copy of %s is current, and has no relative import", (source) => {
   const copy = `docs/examples/${basename(source)}`;

@@ -36,10 +36,6 @@ const measureInstance = ({ target, options }: AnyInstance, result: Result): Numb
     throw new Error(
       `${target} breaks ${breaks.found}, but should break ${breaks.expected}. To see why, run: npx quorate check ${target}`,
     );
-  if (result.stuckRun)
-    throw new Error(
-      `${target} has a run that cannot finish. To see it, run: npx quorate check ${target}`,
-    );
   const { states, generated, depth } = result;
   return { states, generated, depth };
 };

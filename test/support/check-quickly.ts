@@ -9,4 +9,9 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 export const checkQuickly = (
   instance: Instance<AnySpec>,
   options: CheckOptions = {},
-): Promise<Result> => checkWithoutAudits(instance, options);
+): Promise<Result> => {
+  // Most callers test the exact search, which other searches would end early.
+  const { engine, faultsWithin } = instance.options;
+  const isExact = engine === undefined && faultsWithin === undefined;
+  return checkWithoutAudits(instance, { ...(isExact && { engine: "compiled" }), ...options });
+};

@@ -1,7 +1,7 @@
 // Says what multiplies the states of a search, and what to try.
 //
-// factors.ts has the figures. The advice starts with what loses nothing: another engine, resetting
-// the locals that dead-locals.ts finds, and symmetry. The rest changes what is checked, so each line
+// factors.ts has the figures. The advice starts with what loses nothing: resetting the locals
+// that dead-locals.ts finds, and symmetry. The rest changes what is checked, so each line
 // says which bugs it hides. probes.ts lets the advice try the spec's code on sampled states.
 import { hasLiveness, type Model } from "../../model/definition/model.ts";
 import type { GrowthFactor, GrowthReport } from "../../result.ts";
@@ -10,7 +10,6 @@ import { formatNewBound } from "./bound-text.ts";
 import { type DeadLocal, findDeadLocals } from "./dead-locals.ts";
 import { MIN_FACTOR, measureFactor, measureFactors } from "./factors.ts";
 import { listBoundedNumbers, suggestLowerFaultBound } from "./fault-bound-advice.ts";
-import { suggestMergedEngine } from "./merged-advice.ts";
 import { suggestFewerMessages } from "./network-advice.ts";
 import { type SampledRuns, sampleRuns, takeSampleRuns } from "./probes.ts";
 import { suggestSmallerConstants } from "./smaller-constants.ts";
@@ -20,21 +19,16 @@ import { suggestSymmetry } from "./symmetry-advice.ts";
 /** The symbolic engine loses with few processes (docs/how-to/symbolic.md). */
 const MIN_SYMBOLIC_PROCESSES = 5;
 
-/**
- * `sources` has the text of the spec's functions and their helpers, if that could be read. `mayMerge`
- * is false if the engine "auto" would make the same search.
- */
+/** `sources` has the text of the spec's functions and their helpers, if that could be read. */
 export const explainGrowth = (
   model: Model,
   search: Search,
   counter: ProjectionCounter,
   sources: readonly string[] | undefined,
-  mayMerge: boolean,
 ): GrowthReport => {
   const factors = measureFactors(model, counter);
   const runs = sampleRuns(search);
   const advice = [
-    ...(mayMerge ? suggestMergedEngine(model, runs, factors) : []),
     ...(sources ? suggestResets(findDeadLocals(model, sources), counter) : []),
     ...suggestSymmetry(model, search),
     ...suggestSymbolicEngine(model, search),

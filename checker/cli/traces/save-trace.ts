@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chooseColors } from "../../report/colors.ts";
 import { createReportContext, type ReportContext } from "../../report/context.ts";
-import { isStuckRun } from "../../report/stuck-text.ts";
 import type { Trace } from "../../result.ts";
 import { toPortablePath } from "../paths.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
@@ -43,7 +42,7 @@ const getRelativeModulePath = ({ module }: Trace, folder: string): Pick<Trace, "
  */
 export const formatTraceFileName = (trace: Trace): string => {
   const { target, mutant, property, verdict } = trace;
-  const parts = [target, mutant, property ?? (isStuckRun(trace) ? "stuck" : verdict)]
+  const parts = [target, mutant, property ?? verdict]
     .filter((part) => part !== undefined)
     .map((part) => replaceSpecialCharacters(part).replace(/^-|-$/g, ""));
   const name = parts.join(".");

@@ -34,8 +34,7 @@ export class TraceExporter {
   /** Exports a counterexample at once. Other runs wait, since a later target may still have one. */
   add(result: Result, instance: AnyInstance, saved: SavedTraces): void {
     const [counterexample] = result.violations;
-    const otherRun =
-      result.stuckRun ?? result.risingRun ?? result.fullNetworkRun ?? result.witnessRuns?.[0];
+    const otherRun = result.risingRun ?? result.fullNetworkRun ?? result.witnessRuns?.[0];
     if (counterexample !== undefined) this.#exportIfFirst(counterexample, instance, saved);
     if (otherRun !== undefined)
       this.#exportOtherRun ??= () => this.#exportIfFirst(otherRun, instance, saved);

@@ -437,7 +437,7 @@ export class ReferenceSearch implements Search {
     return builder;
   }
 
-  createLazyGraph(actions: readonly number[]): LazyGraph {
+  createLazyGraph(actions: readonly number[], omitsFaultyOutcomes = false): LazyGraph {
     const { model } = this;
     const hasStep: LazyGraph["hasStep"] = (index, isWanted) => {
       const state = this.visited.at(index);
@@ -446,6 +446,7 @@ export class ReferenceSearch implements Search {
         .some((action) =>
           listArguments(model, action, state).some(
             (args) =>
+              !(omitsFaultyOutcomes && action.faultWhen?.(args)) &&
               !findFailedCondition(model, action, state, args) &&
               isWanted(
                 this.findTarget(index, {

@@ -1,5 +1,6 @@
 // Formats a trace as the source of a regression test, for `replay --emit-test`.
 import type { Json, Trace } from "../../result.ts";
+import { isUnfinishable } from "../../trace/stuck-trace.ts";
 
 export interface InstanceImport {
   /** The index of the initial state in which the trace starts. */
@@ -44,6 +45,7 @@ export const formatTestFile = (
     "    ],",
     ...(loop === undefined ? [] : [`    loop: ${loop},`]),
     ...(why?.forced?.length ? [`    forced: ${formatLiteral(why.forced)},`] : []),
+    ...(isUnfinishable(trace) ? ["    cannotFinish: true,"] : []),
     "  });",
     "});",
     "",

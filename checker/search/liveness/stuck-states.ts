@@ -17,20 +17,26 @@ import { markStatesThatReach } from "./backward-search.ts";
 import type { StepLabels } from "./labels.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
+/**
+ * If the graph does not show every bound, each stuck state must be examined with the slow reference
+ * semantics. In a larger graph than this, any stuck state will then do, and not only the first.
+ */
+const MAX_STATES_FOR_FIRST = 100_000;
 
 /** The members of a search that the default check uses. */
 export type SearchedStates = Pick<
   Search,
   "cut" | "createLazyGraph" | "evaluateAt" | "stateAt" | "traceTo"
-> & {
-  /** Whether the check may be cut short. Any stuck state will then do, and not only the first. */
-  readonly hasBudget?: boolean;
-};
+>;
 
 /** States are numbered breadth first, so the first stuck state has the shortest trace. */
 export type Reachability =
   /** "undecided": the state leads to a bound, but not to the goal. */
-  | { readonly verdict: "stuck" | "undecided"; readonly state: number }
+  | {
+      readonly verdict: "stuck" | "undecided";
+      readonly state: number;
+      readonly mayNotBeFirst?: true;
+    }
   | { readonly verdict: "reachable" };
 
 /** Returns the graph of the steps that count as a way to the goal of `alwaysReachable`. */
@@ -85,8 +91,12 @@ export function* checkCanFinish(
   search: SearchedStates,
   goal: Goal,
   acceptsBounds: boolean,
+  maxStatesForFirst = MAX_STATES_FOR_FIRST,
 ): Generator<number, Reachability> {
-  const graph = search.createLazyGraph(goal.actions.map(({ index }) => index));
+  const graph = search.createLazyGraph(
+    goal.actions.map(({ index }) => index),
+    goal.omitsFaultyOutcomes,
+  );
   const isGoal = (state: number) => search.evaluateAt(state, goal.holds);
   const canFinish = new Uint8Array(graph.states);
   /** The last state that the backward search has found not to be a goal. */
@@ -97,19 +107,20 @@ export function* checkCanFinish(
     return holds;
   };
   const options = { acceptsCut: acceptsBounds, known: canFinish };
+  const acceptsAny = graph.states > maxStatesForFirst && hasHiddenBounds(model, search, goal);
   let suspects = 0;
   for (const bytes of markStatesThatReach(graph, noteGoal, options)) {
     yield bytes;
     // The backward search finds a stuck state only at its end. So search forward from the first
     // suspect, the second, the fourth and so on.
-    if (!search.hasBudget || suspect < 0 || canFinish[suspect] === 1) continue;
+    if (!acceptsAny || suspect < 0 || canFinish[suspect] === 1) continue;
     if (!Number.isInteger(Math.log2(++suspects))) continue;
     const trap = yield* findTrap(graph, suspect, (at) => canFinish[at] === 1 || isGoal(at));
     if (trap === undefined) continue;
     const isOutside = new Uint8Array(graph.states).fill(1);
     for (const state of trap) isOutside[state] = 0;
     const state = yield* excludeStatesAtBounds(model, search, graph, goal, isOutside);
-    if (state >= 0) return { verdict: "stuck", state };
+    if (state >= 0) return { verdict: "stuck", state, mayNotBeFirst: true };
   }
   if (!canFinish.includes(0)) return { verdict: "reachable" };
   const known = canFinish.slice();
@@ -177,15 +188,26 @@ function* excludeStatesAtBounds(
   goal: WaysToGoal,
   known: Uint8Array,
 ): Generator<number, number> {
-  const hasHiddenBounds =
-    declaresBounds(model) ||
-    Object.entries(search.cut).some(
-      ([bound, steps]) => steps > 0 && !model.within.some(({ name }) => name === bound),
-    );
-  if (hasHiddenBounds && known.includes(0)) {
+  if (hasHiddenBounds(model, search, goal) && known.includes(0)) {
     const isAtBound = (state: number) =>
       listStepsUnlessAtBound(model, goal, search.stateAt(state)) === undefined;
     yield* markStatesThatReach(graph, isAtBound, { acceptsCut: true, known });
   }
   return known.indexOf(0);
 }
+
+const hasHiddenBounds = (model: Model, search: SearchedStates, ways: WaysToGoal): boolean =>
+  declaresBounds(model) ||
+  listCuttingBounds(search).some(
+    (bound) =>
+      !model.within.some(({ name }) => name === bound) && !(ways.ignoresDrops && isCapacity(bound)),
+  );
+
+/** Whether some step of the search has sent a message to a full network, which dropped it. */
+export const hasDroppedMessages = (search: SearchedStates): boolean =>
+  listCuttingBounds(search).some(isCapacity);
+
+const listCuttingBounds = ({ cut }: SearchedStates): string[] =>
+  Object.keys(cut).filter((bound) => cut[bound] > 0);
+
+const isCapacity = (bound: string): boolean => bound.endsWith(".atMost");

@@ -16,13 +16,12 @@ import { ask, buildDesign, serve } from "../engines/merged/liveness-traps.ts";
 import { buildReplication } from "../engines/merged/replication.ts";
 import { buildRequests, receive } from "../engines/merged/requests.ts";
 
-const AUTO = { engine: "auto" } as const;
+const EXACT = { engine: "compiled" } as const;
 /** Gives merging a large budget from the first states on. The search without faults would get one too. */
 const EAGER: SideSearchOptions = {
-  ...AUTO,
   [SIDE_SEARCH_OPTION]: { firstTurnStates: 2, factor: 1e6 },
 };
-const correct = buildReplication({ quorum: 2 }, AUTO);
+const correct = buildReplication({ quorum: 2 });
 
 const omitTimes = ({
   seconds,
@@ -33,9 +32,7 @@ const omitTimes = ({
 }: Untyped) => rest;
 
 test("an instance of millions of states ends at the merged proof, and says what was skipped", async () => {
-  const result = await check(
-    buildReplication({ quorum: 2, hasLiveness: true, assumeRoom: true }, AUTO),
-  );
+  const result = await check(buildReplication({ quorum: 2, hasLiveness: true, assumeRoom: true }));
   expect(result).toMatchObject({
     verdict: "verified",
     engine: "compiled",
@@ -47,20 +44,25 @@ test("an instance of millions of states ends at the merged proof, and says what 
   expect(resultText(result)).not.toContain("cut off");
   expect(result.stoppedBy).toBeUndefined();
   expect(resultText(result)).toMatch(
-    /counts only the exact search.*skipped +[^\n]*the network overflow check[^\n]*, because this instance is too large/s,
+    /counts only the exact search.*skipped +[^\n]*the unused code check[^\n]*, because this instance is too large/s,
   );
+});
+
+test("naming the engine auto changes nothing", async () => {
+  const named = buildReplication({ quorum: 2 }, { engine: "auto" });
+  expect(omitTimes(await check(named, EAGER))).toEqual(omitTimes(await check(correct, EAGER)));
 });
 
 test("a small instance gets the result of the exact search", async () => {
   const small = buildRequests({});
-  expect(omitTimes(await check(small, AUTO))).toEqual(omitTimes(await check(small)));
+  expect(omitTimes(await check(small, EXACT))).toEqual(omitTimes(await check(small)));
 });
 
 test("an instance that cannot be merged gets the result of the exact search", async () => {
   const reads = buildRequests({
     parts: (network) => ({ actions: receive(network, (s) => s.network.size) }),
   });
-  expect(omitTimes(await check(reads, EAGER))).toEqual(omitTimes(await check(reads)));
+  expect(omitTimes(await check(reads, EAGER))).toEqual(omitTimes(await check(reads, EXACT)));
 });
 
 test("merging goes on alone after the limit of states", async () => {

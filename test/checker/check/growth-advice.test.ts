@@ -42,19 +42,10 @@ interface Design {
   readonly whenFull?: "loseNewest";
   readonly isOrdered?: boolean;
   readonly isLive?: boolean;
-  readonly avoidsCopies?: boolean;
-  readonly countsMessages?: boolean;
 }
 
 /** A primary sends each of its writes to all three replicas. */
-const replication = ({
-  bug,
-  whenFull,
-  isOrdered,
-  isLive,
-  avoidsCopies,
-  countsMessages,
-}: Design) => {
+const replication = ({ bug, whenFull, isOrdered, isLive }: Design) => {
   const Replica = ids("replica", 3);
   const Version = range(0, 3);
   const replica = mapOf(Replica, record({ up: boolean, stored: Version }));
@@ -74,8 +65,7 @@ const replication = ({
           s.latest++;
           for (const to of Replica.values) {
             const write = { type: "Write", from: "primary", to, version: s.latest } as const;
-            if (countsMessages && s.network.size >= 9) return;
-            if (!avoidsCopies || !s.network.has(write)) s.network.send(write);
+            s.network.send(write);
           }
         },
       },
@@ -107,31 +97,6 @@ const replication = ({
     terminal: () => true,
   });
 };
-
-describe("the advice on the engine auto", () => {
-  test("comes first, and its line then tells the broken design from the correct one", async () => {
-    const [first] = await listAdvice(instance(replication, { avoidsCopies: true }));
-    expect(first).toMatch(/^--engine auto .* hides no bug\./);
-    const getVerdict = async (design: Design) =>
-      (
-        await checkQuickly(instance(replication, design, readOptions(first)), {
-          states: MAX_STATES,
-        })
-      ).verdict;
-    expect(await getVerdict({ avoidsCopies: true })).toBe("verified");
-    expect(await getVerdict({ bug: "staleWrite" })).toBe("violated");
-  });
-
-  test.for<[string, Design, object]>([
-    ["the instance has it already", {}, { engine: "auto" }],
-    ["the instance records its counts", {}, { expect: { depth: 20 } }],
-    ["an effect reads the network", { countsMessages: true }, {}],
-  ])("is left out if %s", async ([, design, options]) => {
-    expect(
-      await findAdvice(instance(replication, design, options), "--engine auto"),
-    ).toBeUndefined();
-  });
-});
 
 describe("the advice on a network", () => {
   test("gives a bound that leaves room for a broadcast, and lets the search finish", async () => {

@@ -72,7 +72,7 @@ const write = ({ needs = 2, isMailbox = false, waits }: Design) => {
 
 const isUndecided = async (design: Design): Promise<boolean> => {
   const result = await check(instance(write, design), { secondOpinion: false });
-  expect([result.verdict, result.stuckRun]).toEqual(["verified", undefined]);
+  expect(result.verdict).toBe("verified");
   expect(result.skipped?.map(({ check }) => check) ?? []).not.toContain("finish");
   return result.assumptions?.some((line) => line.includes("no run finishes")) ?? false;
 };
@@ -81,8 +81,15 @@ test("a write to a majority is not told that no run finishes", async () => {
   expect(await isUndecided({})).toBe(false);
 });
 
+test("a write that retries in vain for the dead replica is no pass", async () => {
+  expect(await check(instance(write, { needs: 3 }))).toMatchObject({
+    verdict: "incomplete",
+    properties: { deadlock: { verdict: "incomplete" } },
+    message: expect.stringMatching(/^after crash, no run finishes.*raise the network's atMost/),
+  });
+});
+
 test.for<[string, Design]>([
-  ["needs the dead replica", { needs: 3 }],
   ["has a real mailbox, which can stay full", { isMailbox: true }],
   ["waits for an empty network in terminal", { waits: "terminal" }],
   ["waits for an empty network in a guard", { waits: "guard" }],

@@ -1,5 +1,5 @@
 // Every option and limit that turns a check off is named in the result, and the others change nothing.
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { check, resultText } from "../../../checker/index.ts";
 import { realClock } from "../../../checker/platform/runtime.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
@@ -124,31 +124,41 @@ const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
   });
 };
 
-const HOUR_MS = 3_600_000;
-
 test.each([
-  [17, true, 0, undefined],
-  [17, true, HOUR_MS, "it would take too long"],
-  [18, false, HOUR_MS, undefined],
-  [20, true, 0, "there are over a million states"],
+  [17, true, "verified", undefined],
+  [19, false, "deadlocked", undefined],
+  [20, false, "verified", "there are over a million states"],
 ])(
-  "with 2^%i states, canFinish %s and %i ms between clock readings, the reason to skip that check is: %s",
-  async (bits, canFinish, tickMs, reason) => {
-    let nowMs = 0;
-    const { now } = realClock;
-    // The budget grows with the time of the search, so the search keeps the real clock.
-    vi.spyOn(realClock, "now").mockImplementation(() =>
-      new Error().stack!.includes("finish-check") ? (nowMs += tickMs) : now(),
-    );
+  "with 2^%i states and canFinish %s, the verdict is %s, and the reason to skip that check is: %s",
+  async (bits, canFinish, verdict, reason) => {
     const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
     const message = result.skipped?.find(({ check }) => check === "finish")?.message;
-    expect([result.verdict, result.stuckRun === undefined, message]).toEqual([
-      "verified",
-      canFinish,
-      reason && expect.stringContaining(reason),
-    ]);
+    expect([result.verdict, message]).toEqual([verdict, reason && expect.stringContaining(reason)]);
   },
 );
+
+const HOUR_MS = 3_600_000;
+
+test.for([
+  ["finish-check", "the check that the spec can always finish"],
+  ["second-opinion", "the comparison with the reference engine"],
+  ["complete-audit", "the audit of the spec's code"],
+])("a time limit that is reached in %s.ts gives no pass", async ([file, name]) => {
+  let addedMs = 0;
+  const { now } = realClock;
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 20;
+  onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit));
+  vi.spyOn(realClock, "now").mockImplementation(() => {
+    if (new Error().stack!.includes(file)) addedMs += HOUR_MS;
+    return now() + addedMs;
+  });
+  expect(await check(instance(counters, {}), { seconds: 600 })).toMatchObject({
+    verdict: "incomplete",
+    stoppedBy: "time",
+    message: expect.stringContaining(name),
+  });
+});
 
 test("selecting properties names the checks of a program's parts", async () => {
   const holding = () =>
@@ -165,7 +175,6 @@ test("selecting properties names the checks of a program's parts", async () => {
       processes: (process) => ({ client: process({ once: { end: (_, me) => me.db.rollback() } }) }),
     });
   expect(listSkipped(await check(instance(holding, {}), { properties: ["deadlock"] }))).toEqual([
-    "finish",
     "program",
   ]);
 });

@@ -10,10 +10,10 @@ const readSpec = (path: string) =>
     '"quorate"',
   );
 
-test("the engine auto gives the same result for any number of workers", async () => {
+test("the default engine gives the same result for any number of workers", async () => {
   const project = createProject({
     "replication.ts": `${readSpec("../engines/merged/replication.ts")}
-      export const live = buildReplication({ quorum: 2, hasLiveness: true, assumeRoom: true }, { engine: "auto" });`,
+      export const live = buildReplication({ quorum: 2, hasLiveness: true, assumeRoom: true });`,
   });
   const checkWith = async (threads: string) => {
     const { stdout } = await runCliProcess(
@@ -42,8 +42,6 @@ test("generated mutants run on a spec that only a merged proof verifies", async 
     "mutants",
     "--auto",
     "./retries.ts#crowded",
-    "--engine",
-    "auto",
     "--states",
     "100",
   );

@@ -78,7 +78,8 @@ const runCheck = async (...args: string[]) => {
 test.skipIf(countCores() === 1)(
   "a large search starts workers, and prints the same as with --workers 1",
   async () => {
-    const large = ["--constants", '{"count":20}'];
+    // Random runs would find the violation long before the search is large.
+    const large = ["--constants", '{"count":20}', "--engine", "compiled"];
     const alone = await runCheck(...large, "--workers", "1");
     const byDefault = await runCheck(...large);
     expect(alone.output.stdout).toMatch(/"verdict":"violated".*"states":1048576/);

@@ -104,12 +104,12 @@ test("the advice on fairness names the command that has --keep-going", () => {
   expect(advice.at(-1)?.summary).toContain("quorate check --keep-going");
 });
 
-test("the pointer to simulate says that auto has tried random runs, unless merging was alone", () => {
+test("the pointer to simulate says that the check has tried random runs, unless merging was alone", () => {
   const toText = (engine: Result["engine"]) => {
     const properties = { elects: { kind: "liveness", verdict: "incomplete" } };
     const result = { ...incomplete, engine, properties, merged: { states: 9, holds: [] } };
     return buildSimulateRow(result as unknown as Result, undefined)[1];
   };
-  expect(toText("compiled")).toContain('"auto" already tries such runs');
+  expect(toText("compiled")).toContain("the check already tries such runs");
   expect(toText("merged")).toMatch(/It proves nothing$/);
 });

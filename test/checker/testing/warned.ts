@@ -9,14 +9,14 @@ import {
   spec,
 } from "../../../specs/language/index.ts";
 
-/** It depends on the order of a set, and cannot finish. */
+/** It depends on the order of a set. */
 const picker = () =>
   spec({
     name: "picker",
     state: { free: setOf(range(1, 2)), picked: range(0, 2) },
     init: { free: [1, 2], picked: 0 },
     actions: { pick: { effect: (s) => void (s.picked = [...s.free][0]) } },
-    terminal: (s) => s.picked === 2,
+    terminal: (s) => s.picked > 0,
   });
 
 const toggle = () =>

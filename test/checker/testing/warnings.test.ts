@@ -30,7 +30,7 @@ const captureWarnings = () => {
 test.for(Object.keys(RUNNERS))("%s passes, and prints the warnings once", async (name) => {
   const calls = captureWarnings();
   await RUNNERS[name](flawed);
-  const expected = /warned.ts:\d+: the result depends on the order.*no longer finish.*initially/s;
+  const expected = /warned.ts:\d+: the result depends on the order/;
   expect(calls).toEqual([[expect.stringMatching(expected)]]);
 });
 

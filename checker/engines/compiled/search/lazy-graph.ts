@@ -1,11 +1,21 @@
 // The steps of a finished search, taken again on demand. Unlike liveness-graph.ts, it needs nothing
 // that would slow the search down, such as a state table that knows the index of each state.
+import type { Arguments } from "../../../model/definition/model.ts";
 import { CUT, type LazyGraph } from "../../../search/state-graph.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { Stepper } from "./stepper.ts";
 
-export const createLazyGraph = (stepper: Stepper, actions: readonly number[]): LazyGraph => {
-  const { kernel, layout, symmetry } = stepper;
+export const createLazyGraph = (
+  stepper: Stepper,
+  actions: readonly number[],
+  omitsFaultyOutcomes: boolean,
+): LazyGraph => {
+  const { kernel, layout, model, symmetry } = stepper;
+  const faultTests = model.actions.map(({ faultWhen }) =>
+    omitsFaultyOutcomes ? faultWhen : undefined,
+  );
+  const hasAllSteps = actions.length === model.actions.length && !faultTests.some(Boolean);
+  let action = 0;
   const index = new StateIndex(kernel.arena(), layout.words, kernel.count);
   const successor = new Int32Array(layout.words);
   const current = CURRENT.subarray(0, layout.words);
@@ -13,22 +23,23 @@ export const createLazyGraph = (stepper: Stepper, actions: readonly number[]): L
   let isFound = false;
   /** The actions that gave the last answers come first, since neighboring states are alike. */
   const order = [...actions];
-  const onStep = (): void => {
-    if (isFound) return;
+  const onStep = (args: object): void => {
+    if (isFound || faultTests[action]?.(args as Arguments)) return;
     successor.set(current);
     symmetry?.canonicalize(successor);
     isFound = isWanted(index.find(successor));
   };
   const takeSteps = (): void => {
     for (let i = 0; i < actions.length && !isFound; i++) {
-      stepper.takeAction(order[i], i === 0);
+      action = order[i];
+      stepper.takeAction(action, i === 0);
       if (isFound) moveToFront(order, i);
     }
   };
   return {
     states: kernel.count,
-    // The search may have reached a state by an action that is left out here.
-    ...(actions.length === stepper.model.actions.length && { parentOf: kernel.parentOf }),
+    // The search may have reached a state by a step that is left out here.
+    ...(hasAllSteps && { parentOf: kernel.parentOf }),
     hasStep: (state, test) => {
       isWanted = test;
       isFound = false;

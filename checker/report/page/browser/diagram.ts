@@ -99,7 +99,7 @@ const describeEnding = (data: TraceData): Child => {
   if (loop === steps.length - 1) return "stays in this state forever";
   if (loop !== undefined)
     return ["repeats forever from ", el("a", { href: `#step-${loop + 1}` }, `step ${loop + 1}`)];
-  if (kind === "deadlock") return "no action is enabled";
+  if (kind === "deadlock") return why?.waiting ? "no run can finish" : "no action is enabled";
   if (why?.error !== undefined) return "an error occurs here";
   if (why?.rising !== undefined)
     return `the run is shown up to here, and ${property} is not decided`;

@@ -34,13 +34,16 @@ const describeVerdict = (data: TraceData): Child => {
       ` enabled ${last === 0 ? "initially" : `after ${steps}`}`,
     ];
   }
+  if (data.why?.waiting !== undefined && (data.kind === "deadlock" || data.property === undefined))
+    return [
+      el("span", { class: "wrong" }, "Deadlock"),
+      ` after step ${last}: no run from there can finish`,
+    ];
   if (data.why?.waiting !== undefined)
     return [
-      data.property === undefined
-        ? el("span", { class: "wrong" }, "Stuck")
-        : [property, " is violated"],
+      [property, " is violated"],
       data.why.choice && [" for ", joinList(data.why.choice.map((value) => formatValue(value)))],
-      ` after step ${last}: no run from there ${data.property === undefined ? "can finish" : "reaches its goal"}`,
+      ` after step ${last}: no run from there reaches its goal`,
     ];
   if (data.why?.rising !== undefined)
     return [

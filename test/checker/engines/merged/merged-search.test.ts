@@ -15,7 +15,7 @@ import { buildRequests, MAY_END, receive } from "./requests.ts";
 const MERGED = { engine: "merged" } as const;
 const correct = buildReplication({ quorum: 2 });
 
-test("a pass says what it covers, what its states are, and that overflow was not checked", async () => {
+test("a pass says what it covers, what its states are, and what was not checked", async () => {
   const result = await check(buildReplication({ quorum: 2 }, MERGED));
   expect(result).toMatchObject({ verdict: "verified", engine: "merged", depth: 0 });
   expect(JSON.parse(formatResultJson(result)).merged).toEqual({
@@ -28,7 +28,7 @@ test("a pass says what it covers, what its states are, and that overflow was not
   const text = resultText(result);
   expect(text).toContain(`${result.states} states with merged messages cover every run`);
   expect(text).toContain("with any number of messages in flight");
-  expect(text).toMatch(/skipped +the network overflow check/);
+  expect(result.skipped?.map(({ check }) => check)).toContain("coverage");
 });
 
 test("a proof that needed real steps covers only the network's real bounds", async () => {

@@ -127,7 +127,7 @@ describe.for(["reference", "compiled"] as const)("in the %s engine", (engine) =>
       },
       terminal: (s: Untyped) => s.net.size === 0,
     });
-    expect((await check(blocked, { engine })).stuckRun?.steps).toHaveLength(1);
+    expect((await check(blocked, { engine })).violations[0].steps).toHaveLength(1);
   });
 
   test.for([ordered, unordered])(

@@ -22,6 +22,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
+import { eight } from "../../../bench/batch-job.ts";
 import { createCounters } from "../compiled/many-initial-states.ts";
 
 type State = Record<"a" | "b" | "c", number>;
@@ -263,4 +264,8 @@ test.for([
   expect((await check(counters({}), { partialOrder: true, ...other })).message).toContain(
     "cannot be combined",
   );
+});
+
+test("the manual's batch job needs 6,594 of its states", async () => {
+  expect(await checkReduced(eight)).toMatchObject({ verdict: "verified", states: 6_594 });
 });

@@ -143,14 +143,16 @@ test("both checks agree with a plain fixpoint, under every kind of bound", async
     const result = await check(declared, options);
     const [violation] = result.violations;
     expect([result.verdict, violation?.steps.length], title).toEqual([verdict, depth]);
-    const { stuckRun, ...byDefault } = await check(plain, options);
-    expect(byDefault.verdict, title).toBe("verified");
+    const byDefault = await check(plain, options);
+    const stuckRun = byDefault.violations.at(0);
+    if (verdict !== "incomplete")
+      expect(byDefault.verdict, title).toBe(verdict === "violated" ? "deadlocked" : "verified");
     if (verdict !== "incomplete") expect(byDefault.assumptions, title).toBeUndefined();
     expect(stuckRun?.steps.length, title).toBe(depth);
     // With any liveness property, the default check reads the stored graph.
     const liveness = { trivial: alwaysReachable(() => true) };
     const onGraph = await check(buildInstance(design, false, { liveness }), options);
-    expect(onGraph.stuckRun?.steps, title).toEqual(stuckRun?.steps);
+    expect(onGraph.violations.at(0)?.steps, title).toEqual(stuckRun?.steps);
     if (stuckRun === undefined) continue;
     expect(replayExactly(violation, declared).confirmed, title).toBe(true);
     expect(replayExactly(stuckRun, plain).confirmed, title).toBe(true);
@@ -162,9 +164,9 @@ test("the forward search for large instances agrees with a plain fixpoint", asyn
   for (const [i, seed] of listSeeds(seedCount(30)).entries()) {
     const design = generateDesign(seed, BOUNDS[i % BOUNDS.length]);
     const model = buildModel(buildInstance(design, false), undefined, false);
-    const search = Object.assign(createCompiledSearch(model), { hasBudget: true });
+    const search = createCompiledSearch(model);
     await runSearch(search, {});
-    const slices = checkCanFinish(model, search, getFinishingGoal(model)!, false);
+    const slices = checkCanFinish(model, search, getFinishingGoal(model)!, false, 0);
     let slice = slices.next();
     while (!slice.done) slice = slices.next();
     const isStuck = solve(design).verdict === "violated";

@@ -2,8 +2,16 @@
 import { describe, expect, test } from "vitest";
 import { check, checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
-import { replayExactly } from "../../../../checker/check/replay.ts";
-import { resultText, simulate } from "../../../../checker/index.ts";
+import { replay, replayExactly } from "../../../../checker/check/replay.ts";
+import {
+  assertAvoids,
+  assertBreaks,
+  assertHolds,
+  resultText,
+  simulate,
+  specMatchers,
+} from "../../../../checker/index.ts";
+import { formatTestFile } from "../../../../checker/report/formats/test-file.ts";
 import { SLICE_MS } from "../../../../checker/search/run-search.ts";
 import {
   alwaysReachable,
@@ -96,38 +104,118 @@ const monitored = ({ isSet, mayWait = false }: { isSet: boolean; mayWait?: boole
 
 describe("the default check", () => {
   test.each(["compiled", "reference"] as const)(
-    "the %s engine says what each polling process waits for, and keeps the verdict",
+    "the %s engine reports polling processes as deadlocked, and says what each waits for",
     async (engine) => {
       const result = await check(polling, { engine });
-      expect(result.verdict).toBe("verified");
-      expect(result.stuckRun?.steps.map(({ action }) => action)).toEqual([
+      expect(result).toMatchObject({
+        verdict: "deadlocked",
+        properties: { deadlock: { verdict: "deadlocked", depth: 3 } },
+      });
+      const [stuckRun] = result.violations;
+      expect(stuckRun.steps.map(({ action }) => action)).toEqual([
         "init",
         "lockFirst",
         "lockFirst",
       ]);
       const text = resultText(result);
-      expect(text).toMatch(
-        /warning .*test\.ts:\d+: after 2 actions, the spec can no longer finish/,
-      );
+      expect(text).toContain("deadlock: no run from this state can finish");
+      expect(text).toContain("declare it with terminal: (s) => …");
       expect(text).toContain("transfer[ann] repeats lockSecond forever, while lock[bob] stays bob");
       expect(text).toContain("transfer[bob] repeats lockSecond forever, while lock[ann] stays ann");
-      expect(replayExactly(JSON.parse(JSON.stringify(result.stuckRun)), polling).confirmed).toBe(
-        true,
-      );
+      expect(replayExactly(JSON.parse(JSON.stringify(stuckRun)), polling).confirmed).toBe(true);
     },
   );
 
   test("a replay refutes a run that ends before the point of no return", async () => {
-    const run = (await check(polling)).stuckRun!;
+    const run = (await check(polling)).violations[0];
     expect(replayExactly({ ...run, steps: run.steps.slice(0, 2) }, polling).message).toContain(
       "can be reached from this state",
     );
   });
 
-  test("a crash is no way to finish", async () => {
-    const { stuckRun } = await check(instance(transfers, { crashes: true }));
-    expect(stuckRun?.steps).toHaveLength(3);
+  test("a trace that release 0.12.0 saved under a warning still replays", async () => {
+    const { property: _, ...run } = (await check(polling)).violations[0];
+    expect(replay({ ...run, verdict: "violated", kind: "liveness" }, polling)).toEqual({
+      confirmed: true,
+      message: "replayed 2 actions: the spec can no longer finish",
+    });
   });
+
+  test("an emitted test fails until the locks are taken in order", async () => {
+    const from = { initial: 0, name: "polling", expression: "polling", from: "./polling.ts" };
+    const [trace] = (await check(polling)).violations;
+    expect(formatTestFile(trace, from, "vitest", false)).toContain("cannotFinish: true,");
+    const steps = Account.values.map((self) => ["lockFirst", { self }] as const);
+    const run = { property: "deadlock", steps, cannotFinish: true } as const;
+    assertBreaks(polling, run);
+    expect(() => assertAvoids(polling, run)).toThrow("no run from this state can finish");
+    assertAvoids(ordered, run);
+  });
+
+  test("assertions and matchers count it as a deadlock", async () => {
+    await expect(assertHolds(polling)).rejects.toThrow("no run from this state can finish");
+    expect((await specMatchers.toHold(polling)).pass).toBe(false);
+    expect((await specMatchers.toBreak(polling, "deadlock")).pass).toBe(true);
+  });
+
+  test("an instance may expect it", async () => {
+    const expects = { expect: { verdict: "deadlocked", states: 13 } } as const;
+    await expect(assertHolds(instance(transfers, {}, expects))).resolves.toBeUndefined();
+  });
+
+  test.each([
+    ["without audits, as for a generated mutant", () => checkWithoutAudits(polling, {})],
+    ["after another violation, with keepGoing", () => check(declared, { keepGoing: true })],
+  ])("it is found %s", async (_, run) => {
+    expect((await run()).properties.deadlock.verdict).toBe("deadlocked");
+  });
+
+  test("it kills a mutant that declares a deadlock", async () => {
+    const actions = { unlock: { effect: () => {} } };
+    const base = instance(transfers, { isOrdered: true });
+    const leaking = mutant(base, "the locks are kept", { breaks: "deadlock", actions });
+    expect(await checkMutant(leaking)).toMatchObject({ verdict: "deadlocked", asPromised: true });
+  });
+
+  test("a crash is no way to finish", async () => {
+    const { violations } = await check(instance(transfers, { crashes: true }));
+    expect(violations[0].steps).toHaveLength(3);
+  });
+
+  const awaiting = ({ hasLiveness }: { hasLiveness: boolean }) =>
+    spec({
+      name: "awaiting",
+      state: { isDone: boolean },
+      init: { isDone: false },
+      actions: {
+        poll: {
+          params: { isCut: boolean },
+          faultWhen: ({ isCut }) => isCut,
+          effect: (s, { isCut }) => void (s.isDone ||= isCut),
+        },
+      },
+      terminal: (s) => s.isDone,
+      liveness: {
+        canEnd: when(
+          hasLiveness,
+          alwaysReachable((s) => s.isDone),
+        ),
+      },
+    });
+
+  test.for([
+    ["compiled", false],
+    ["compiled", true],
+    ["reference", false],
+  ] as const)(
+    "an outcome of faultWhen is no way to finish (%s engine, with a stored graph: %s)",
+    async ([engine, hasLiveness]) => {
+      const subject = instance(awaiting, { hasLiveness });
+      const { verdict, violations } = await check(subject, { engine });
+      expect(verdict).toBe("deadlocked");
+      expect(replayExactly(violations[0], subject).confirmed).toBe(true);
+    },
+  );
 
   const node = mapOf(Account, record({ isPolling: boolean }));
 
@@ -144,14 +232,14 @@ describe("the default check", () => {
         terminal: (s) => !s.node.ann.isPolling,
       });
     const subject = instance(joining, {});
-    const { stuckRun } = await check(subject);
-    expect(stuckRun?.steps).toHaveLength(1);
-    expect(replayExactly(stuckRun!, subject).confirmed).toBe(true);
+    const [stuckRun] = (await check(subject)).violations;
+    expect(stuckRun.steps).toHaveLength(1);
+    expect(replayExactly(stuckRun, subject).confirmed).toBe(true);
   });
 
   test("a process that a guard blocks is found, although a loop keeps running", async () => {
     const text = resultText(await check(instance(monitored, { isSet: false })));
-    expect(text).toContain("from the start, the spec can no longer finish");
+    expect(text).toContain("no run from this state can finish");
     expect(text).toContain("client waits at start forever, while ready stays false");
     expect(text).toContain("monitor repeats blink forever\n");
   });
@@ -171,15 +259,14 @@ describe("the default check", () => {
   test.each([
     ["locks are taken in order", () => check(ordered)],
     ["deadlock is allowed", () => check(instance(transfers, {}, { deadlockAllowed: "known" }))],
-    ["properties are selected", () => check(polling, { properties: ["deadlock"] })],
-    ["audits are skipped", () => checkWithoutAudits(polling, {})],
+    ["other properties are selected", () => check(ordered, { properties: ["canEnd"] })],
     ["only a loop goes on", () => check(instance(monitored, { isSet: true }))],
     ["terminal lets it wait", () => check(instance(monitored, { isSet: false, mayWait: true }))],
     ["terminal is switched off", () => check(instance(() => spinning(() => false), {}))],
     ["terminal throws", () => check(instance(() => spinning(throwAlways), {}))],
-  ])("there is no warning if %s", async (_, run) => {
-    const { verdict, stuckRun, assumptions } = await run();
-    expect([verdict, stuckRun, assumptions]).toEqual(["verified", undefined, undefined]);
+  ])("there is no deadlock if %s", async (_, run) => {
+    const { verdict, assumptions } = await run();
+    expect([verdict, assumptions]).toEqual(["verified", undefined]);
   });
 
   test("an interruption of the check makes the result incomplete", async () => {
@@ -202,7 +289,7 @@ describe("the default check", () => {
     expect(await check(instance(cycle, {}), { signal: controller.signal })).toMatchObject({
       verdict: "incomplete",
       stoppedBy: "interrupted",
-      message: "the check that the spec can always finish was interrupted",
+      message: expect.stringMatching(/^the check that the spec can always finish .* interrupted/),
       states: 2_001,
     });
   });
@@ -232,8 +319,8 @@ describe("the default check", () => {
     [false, "from the start"],
     [true, "after start"],
   ])("a retry that only a bound ends leaves finishing undecided", async (startsIdle, when) => {
-    const { verdict, stuckRun, assumptions } = await checkRetrying(false, startsIdle);
-    expect([verdict, stuckRun]).toEqual(["verified", undefined]);
+    const { verdict, assumptions } = await checkRetrying(false, startsIdle);
+    expect(verdict).toBe("verified");
     expect(assumptions).toEqual([
       expect.stringContaining(`not decided: ${when}, no run finishes within the bounds`),
     ]);
@@ -294,13 +381,13 @@ describe("alwaysReachable", () => {
     expect(await checkMutant(leaking)).toMatchObject({ killed: true, asPromised: true });
   });
 
-  test("a resumed search finds the violation, and the default check its warning", async () => {
+  test("a resumed search finds the violation, and the default check its deadlock", async () => {
     for (const target of [declared, polling]) {
       const checkpoint = temporaryFolder();
       expect((await check(target, { checkpoint, states: 4 })).verdict).toBe("incomplete");
-      const { checkpoint: report, violations, stuckRun } = await check(target, { checkpoint });
+      const { checkpoint: report, violations } = await check(target, { checkpoint });
       expect(report?.from).toBeGreaterThan(0);
-      expect((stuckRun ?? violations[0]).steps).toHaveLength(3);
+      expect(violations[0].steps).toHaveLength(3);
     }
   });
 

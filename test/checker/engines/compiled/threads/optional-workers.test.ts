@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { buildResult } from "../../../../../checker/check/build-result.ts";
 import { confirmPass } from "../../../../../checker/check/confirm.ts";
 import { collectEvidence } from "../../../../../checker/check/evidence.ts";
+import { checkFinishing } from "../../../../../checker/check/finish-check.ts";
 import { decideVerdict } from "../../../../../checker/check/verdict.ts";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { DEFAULT_TUNING } from "../../../../../checker/engines/compiled/kernel/tuning.ts";
@@ -105,12 +106,13 @@ const runCheck = async (model: Model, supply?: WorkerSupply, limits = UNLIMITED)
   }
   const liveness =
     ending === "exhausted" ? await runLiveness(model, search, 0, {}) : LIVENESS_NOT_CHECKED;
-  const evidence = collectEvidence(
+  const searched = collectEvidence(
     model,
     search,
     { ending, safetyEnding: ending, liveness, seconds: 0 },
     {},
   );
+  const evidence = await checkFinishing(model, { evidence: searched, search }, {});
   const isPass = decideVerdict(model, evidence).verdict === "verified";
   const confirmation = isPass
     ? await confirmPass({ ...model, skipsConfirmation: true }, { evidence, search }, {})
@@ -124,7 +126,7 @@ test.for([
   ["symmetry", build({}, true), UNLIMITED, { verdict: "verified", states: 20 }],
   ["a violation", build({ flaw: "violates" }), UNLIMITED, { verdict: "violated" }],
   ["an error", build({ flaw: "throws" }), UNLIMITED, { verdict: "error" }],
-  ["a stuck state", build({ flaw: "spins" }), UNLIMITED, { stuckRun: expect.anything() }],
+  ["a stuck state", build({ flaw: "spins" }), UNLIMITED, { verdict: "deadlocked" }],
   ["liveness", build({ flaw: "stalls" }), UNLIMITED, { verdict: "violated", states: 64 }],
   ["a limit on states", build(), { ...UNLIMITED, states: 47 }, { stoppedBy: "states" }],
 ] as const)("workers give the result of one thread for %s", async ([, model, limits, expected]) => {
