@@ -1,7 +1,9 @@
 // Describes the mistakes of a program that a state shows: an open transaction, or stopped time.
+
 import { getProgramChecks, type ProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../definition/model.ts";
 import type { PlainState } from "../state/plain-state.ts";
+import { getWaysToProperty } from "./reachability.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 
 type Clock = ProgramChecks["clocks"][number];
@@ -26,7 +28,10 @@ const hasStoppedForever = (
   start: PlainState,
 ): boolean => {
   if (deadlines.findRunning(start[part]) === undefined) return false;
-  const { successors, key } = createTransitionSystem(model);
+  const { successors, key } = createTransitionSystem({
+    ...model,
+    actions: getWaysToProperty(model).actions,
+  });
   // A map's iterator also visits the entries that are added during the loop.
   const reached = new Map([[key(start), start]]);
   for (const state of reached.values()) {

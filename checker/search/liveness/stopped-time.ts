@@ -1,7 +1,6 @@
 // Finds states from which a forgotten deadline keeps time from ever passing again.
 import type { LivenessProperty, Model } from "../../model/definition/model.ts";
 import { describeStoppedTime } from "../../model/semantics/program-mistakes.ts";
-import { isCrash } from "../../model/semantics/reachability.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { ProgramMistake, Search } from "../search.ts";
 import { type LazyGraph, type StateGraph, toLazyGraph } from "../state-graph.ts";
@@ -14,33 +13,20 @@ export function* checkDeadlines(
   search: Search,
   graph: StateGraph,
   labels: StepLabels,
-): Generator<
-  number,
-  { readonly mistake?: ProgramMistake; readonly assumptions: readonly string[] }
-> {
-  const crashes = model.actions.map((action) => isCrash(model, action));
-  const withoutCrashes = toLazyGraph(
+): Generator<number, { readonly mistake?: ProgramMistake }> {
+  // A crash may cancel a deadline, but a fault need not happen.
+  const withoutFaults = toLazyGraph(
     graph,
-    labels.steps.map(({ action }) => !crashes[action]),
+    labels.steps.map(({ action }) => model.actions[action].role !== "fault"),
   );
-  const assumptions: string[] = [];
   for (const clock of model.clocks ?? []) {
     const [table] = search.evaluateLiveness([createTimeProperty(clock)]);
-    if ((yield* findStoppedState(withoutCrashes, table)) < 0) continue;
-    const stopped = yield* findStoppedState(toLazyGraph(graph), table);
-    if (stopped < 0) {
-      assumptions.push(
-        `time in ${clock.part} can stand still until a process crashes, because no other step ends a deadline`,
-      );
-      continue;
-    }
+    const stopped = yield* findStoppedState(withoutFaults, table);
+    if (stopped < 0) continue;
     const run = search.traceTo(stopped);
-    return {
-      mistake: { message: describeStoppedTime(clock, run[run.length - 1]), run },
-      assumptions,
-    };
+    return { mistake: { message: describeStoppedTime(clock, run[run.length - 1]), run } };
   }
-  return { assumptions };
+  return {};
 }
 
 /** The goal holds where time can pass, and the premise where a timer waits for that. */

@@ -169,11 +169,14 @@ describe("a deadline", () => {
     expect([verdict, assumptions]).toEqual(["verified", undefined]);
   });
 
-  test("that only a crash cancels is named in the result", async () => {
-    const { assumptions } = await checkWithAllEngines(
-      declare({ hang: { guard: () => false } }, { crashes: cancel }),
-    );
-    expect(assumptions).toEqual([expect.stringContaining("until a process crashes")]);
+  test("that only a crash cancels is an error too", async () => {
+    const of = declare({ hang: { guard: () => false } }, { crashes: cancel });
+    const { verdict, message, violations } = await check(of);
+    expect([verdict, message]).toEqual([
+      "error",
+      expect.stringContaining("time has stopped forever"),
+    ]);
+    expect(replayExactly(violations[0], of)).toMatchObject({ confirmed: true });
   });
 
   test.each([{ engine: "symbolic" as const }, { properties: ["deadlock"] }])(

@@ -131,12 +131,7 @@ test.for([{ role: "fault" }, BREAKS])(
   async (members) => {
     const door = createDoor(members, alwaysReachable);
     expect((await checkRoles(door)).verdict).toBe("violated");
-    expect(await checkRoles(door, { assumeProgress: false })).toMatchObject({
-      verdict: "verified",
-      assumptions: [
-        "from some states, only a fault or the environment (open) leads to the goal of opens",
-      ],
-    });
+    expect((await checkRoles(door, { assumeProgress: false })).verdict).toBe("violated");
   },
 );
 
