@@ -8,10 +8,7 @@ import { trackAssertion } from "../testing/pending-assertions.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
-import { formatLocation } from "./report/step-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
-import { isAboutHeldTimer } from "./run/held-timers.ts";
-import { findShortfall } from "./search/shortfall.ts";
 import type { Scenario } from "./world.ts";
 
 /**
@@ -33,14 +30,12 @@ export const assertVerified = (
     printCaveats(result);
   });
 
-/** Unobserved state and a held timer are no signs of a mistake, so each gets one line and no warning. */
+/** Unobserved state is no sign of a mistake, so it gets one line and no warning. */
 const printCaveats = (result: ScenarioResult): void => {
   if (result.verdict !== "verified" || result.warnings !== undefined) {
     console.warn(scenarioText(result));
     return;
   }
-  for (const { text, at } of result.touchedAssumptions?.filter(isAboutHeldTimer) ?? [])
-    console.log(`  assumes  ${text}${at ? `  ${formatLocation(at)}` : ""}`);
   for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
 };
 
@@ -59,10 +54,11 @@ export const assertNoViolation = (
       throw new SpecError(
         "assertNoViolation needs a budget, such as { randomSchedules: 200 }, { states: 5000 } or { seconds: 20 }.",
       );
-    const result = await explore(target, { exhaustive, seconds: Infinity, ...budget });
+    const options = { exhaustive, seconds: Infinity, ...budget, expect: "no violation" } as const;
+    const result = await explore(target, options);
     if (result.counterexample !== undefined) throw createError(result);
-    const shortfall = findShortfall(result);
-    if (shortfall !== undefined) throw new Error(`${shortfall}\n${scenarioText(result)}`);
+    if (result.verdict !== "verified" && !result.isAsExpected)
+      throw new Error(`${result.message}\n${scenarioText(result)}`);
     printCaveats(result);
   });
 

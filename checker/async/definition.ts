@@ -6,9 +6,6 @@ import type { Scenario } from "./world.ts";
 /** Registered, because the command line and the user's file may load different copies of Quorate. */
 export const SCENARIO: unique symbol = Symbol.for("quorate.scenario");
 
-/** Marks a scenario whose copy of Quorate has the option `slowSchedules`. Older ones reject it. */
-export const HAS_SLOW_SCHEDULES: unique symbol = Symbol.for("quorate.slowSchedules");
-
 /** A scenario with its options, as `scenario` returns it. */
 export interface ScenarioDefinition {
   /** Marks the object as a scenario. */

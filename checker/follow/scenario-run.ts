@@ -20,7 +20,7 @@ export interface ScenarioRun {
   assume(assumption: string): void;
   /** The search keeps only the first warning about each subject. */
   warnOnce(subject: string, describe: () => string): void;
-  /** The faults of this schedule, and `horizon` if it has stopped waiting for some timers. */
+  /** The faults of this schedule, `slow` for a slow step, and `horizon` if it left timers unfired. */
   listDisturbances(): readonly string[];
   atEnd(check: () => void): void;
   fail(error: FollowError): void;

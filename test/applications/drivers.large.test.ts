@@ -65,6 +65,23 @@ test.each(sampleEvenly(APPLICATIONS, 2))(
   },
 );
 
+test.each(["knex-fastify.cjs", "prisma-express.ts"])(
+  "a slow step fires no default timeout of the driver in %s",
+  async (file) => {
+    const deposits = depositTwice(join(project, file), "fixed");
+    // Without a use of the clock, the search would try no slow step.
+    const readsClock: Scenario = (world) => {
+      Date.now();
+      return deposits.run(world);
+    };
+    const options = { ...deposits.options, exhaustive: false, slowSchedules: 15 };
+    expect(await explore(readsClock, options)).toMatchObject({
+      message: "only random schedules were tried.",
+      slowSchedules: 15,
+    });
+  },
+);
+
 test("NestJS that is not compiled is refused", async () => {
   expect((await explore(depositTwice(join(project, "nest/main.cts"), "fixed"))).message).toContain(
     "needs emitDecoratorMetadata",

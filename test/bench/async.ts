@@ -73,7 +73,12 @@ const measureRate = async (
     const start = readCpuSeconds();
     const total = { schedules: 0, steps: 0 };
     while (readCpuSeconds() - start < seconds) {
-      const result = await explore(scenario, { ...options, randomSchedules: 0, seconds });
+      const result = await explore(scenario, {
+        ...options,
+        randomSchedules: 0,
+        slowSchedules: 0,
+        seconds,
+      });
       if (result.counterexample) throw new Error(`the search failed: ${result.message}`);
       total.schedules += result.schedules;
       total.steps += result.steps;
@@ -107,6 +112,57 @@ const measureRates = async (api: Api, bugs: readonly Bug[], seconds: number): Pr
   return `Exhaustive searches, by CPU time\n${formatTable(rows)}`;
 };
 
+const UPDATES = 40;
+const MAX_REPORT_RATIO = 2;
+
+/** The first schedule loses an update, and no step of it can be left out. */
+const createCounter =
+  (isAtomic: boolean): Quorate.Scenario =>
+  async (world) => {
+    let total = 0;
+    const db = world.remote("db", {
+      get: () => total,
+      set: (value: number) => (total = value),
+      add: () => ++total,
+    });
+    for (const name of ["a", "b"])
+      world.process(name, async () => {
+        for (let i = 0; i < UPDATES; i++) {
+          const old = await db.get();
+          await (isAtomic ? db.add() : db.set(old + 1));
+        }
+      });
+    await world.settled();
+    if (total !== 2 * UPDATES) world.fail("an update is lost");
+  };
+
+const measureCpuSeconds = async (
+  { explore }: Api,
+  scenario: Quorate.Scenario,
+  options: Quorate.ExploreOptions,
+  expected: Quorate.ScenarioResult["verdict"],
+): Promise<number> => {
+  const start = readCpuSeconds();
+  const { verdict, message } = await explore(scenario, { ...options, seconds: Infinity });
+  if (verdict !== expected) throw new Error(`${verdict}: ${message}`);
+  return readCpuSeconds() - start;
+};
+
+const measureReport = async (api: Api): Promise<string> => {
+  const options = { exhaustive: false, randomSchedules: 100 };
+  const measurePass = () => measureCpuSeconds(api, createCounter(true), options, "incomplete");
+  // The first search warms up V8.
+  await measurePass();
+  const report = await measureCpuSeconds(api, createCounter(false), options, "violated");
+  const ratio = report / (await measurePass());
+  const row = [
+    "the report of a scenario's bug, against 100 passing schedules",
+    ratio.toFixed(1),
+    String(MAX_REPORT_RATIO),
+  ];
+  return formatTable([["", "ratio of CPU times", "at most"], row]);
+};
+
 /** `count` returns Infinity for a seed with which the bug is not found. */
 const findMedian = async (count: (seed: number) => Promise<number>): Promise<string> => {
   const counts: number[] = [];
@@ -126,6 +182,7 @@ const countSchedules = async (
 ): Promise<number> => {
   const { counterexample, schedules } = await explore(bug.broken, {
     faults: bug.faults,
+    slowSchedules: 0,
     seconds: 600,
     ...options,
   });
@@ -151,6 +208,7 @@ export const benchAsync = async (seconds: number): Promise<string> => {
   const packages = await loadPackages();
   const bugs = [...listBugs(api.fakeRedis, packages), ...PAYMENT_BUGS];
   const rates = await measureRates(api, bugs, seconds);
+  const report = await measureReport(api);
   const { fakeTimers } = packages;
   const rows = [["", "random", "exhaustive, reduced", "fc.scheduler", "with requests and faults"]];
   for (const bug of bugs) {
@@ -165,5 +223,5 @@ export const benchAsync = async (seconds: number): Promise<string> => {
       await countRuns(bug, { fakeTimers, faults: bug.faults }),
     ]);
   }
-  return `${rates}\n\nSchedules to find each bug; random ones are the median of ${SEEDS.length} seeds, up to ${MAX_SCHEDULES}\n${formatTable(rows)}`;
+  return `${rates}\n\n${report}\n\nSchedules to find each bug; random ones are the median of ${SEEDS.length} seeds, up to ${MAX_SCHEDULES}\n${formatTable(rows)}`;
 };

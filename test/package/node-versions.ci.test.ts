@@ -45,7 +45,7 @@ beforeAll(() => {
       createServer((_, response) => response.end("{}")).listen(3000);`,
     "module/app.scenario.ts": `import { scenario } from "quorate/async";
       export default scenario(async (world) => {
-        await world.app("a", "module/server.ts").request("GET /");
+        await fetch(world.app("a", "module/server.ts").request("GET /"));
       });`,
   });
 });

@@ -104,7 +104,7 @@ export class StandIns {
     if (Object.getPrototypeOf(result) !== Promise.prototype) return result;
     if (contexts.getStore()?.host !== actor || !simulation.details.need("stand-ins")) return result;
     // An asynchronous stand-in, such as a mailer, is a fake of a service.
-    if (!simulation.isInSetup) simulation.coverage.activity.effects++;
+    simulation.noteEffect();
     const { step } = simulation;
     const at = simulation.locate();
     const delayed = new Promise((resolve, reject) => {

@@ -123,7 +123,9 @@ const getScenarioRun = memoizeByObject((simulation: Simulation): ScenarioRun => 
       warned.add(subject);
     },
     listDisturbances: () => [
-      ...simulation.path.faults,
+      ...simulation.path.faults.map((fault) =>
+        fault === "late" && simulation.hasSlowStep ? "slow" : fault,
+      ),
       ...(simulation.clock.reachedHorizonMs === undefined ? [] : ["horizon"]),
     ],
     atEnd: (check) => {

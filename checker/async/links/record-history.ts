@@ -11,7 +11,7 @@ import type { Json } from "../../result.ts";
 import type { SourceLocation } from "../result.ts";
 import { getSimulation } from "../run/create-world.ts";
 import { describeValue } from "../run/describe-value.ts";
-import type { Simulation } from "../run/simulation.ts";
+import { type Simulation, STARTS_OPERATION } from "../run/simulation.ts";
 import type { World } from "../world.ts";
 
 /** A client's operation, such as `{ f: "write", key: "x", value: 1 }`. */
@@ -59,27 +59,43 @@ export const recordHistory = <State>(
     events.push(structuredClone(event));
     write([`${process}: ${type}`, f, ...details].join(" "));
   };
+  const { coverage } = simulation;
+  const outcomes = (coverage.histories[simulation.historyCount++] ??= { hasSuccess: false });
   const at = simulation.locate();
   simulation.finalChecks.push(() => verifyHistory(simulation, events, options, at));
 
   return async (invocation, call, complete = (result) => inferCompletion(invocation, result)) => {
     // Otherwise it would start in the step in which the last one ended, and overlap more than it must.
     await new Promise<void>((resume) =>
-      simulation.getRunningActor().defer("starts an operation", resume),
+      simulation.getRunningActor().defer(STARTS_OPERATION, resume),
     );
     const { id } = simulation.getRunningActor();
     let process = id;
     for (let number = 2; busyClients.has(process); number++) process = `${id}#${number}`;
     busyClients.add(process);
     add({ ...invocation, process, type: "invoke" });
+    const subject = `the recorded operation ${invocation.f}`;
     let result: Awaited<ReturnType<typeof call>>;
     try {
       result = await call();
     } catch (error) {
       add({ ...invocation, process, type: "info" });
+      const describe = () => describeValue(error);
+      outcomes.firstProblem ??= `a ${invocation.f} threw ${describe()}`;
+      // A fault explains an error.
+      if (simulation.path.faults.length === 0)
+        coverage.warnUnlessEverWith(
+          false,
+          subject,
+          () => `${subject} always threw, for example ${describe()}`,
+        );
       throw error;
     }
-    add({ ...invocation, process, type: "ok", ...complete(result) });
+    const completion = complete(result);
+    add({ ...invocation, process, type: "ok", ...completion });
+    coverage.warnUnlessEver(true, subject, "");
+    if (completion.type === "fail") outcomes.firstProblem ??= `a ${invocation.f} failed`;
+    else outcomes.hasSuccess = true;
     busyClients.delete(process);
     return result;
   };

@@ -8,7 +8,7 @@ export const FRESH_SNAPSHOT =
 export const EQUAL_DATES =
   "clients that start at the same time read the same Date (world.together lifts this)";
 export const NO_DEADLINE_PASSES =
-  "no deadline passes while requests are under way (the fault late lifts this)";
+  "no deadline passes while requests are under way, apart from a slow step (the fault late lifts this)";
 export const ROW_SECURITY =
   "row security applies only if the URL or SET ROLE names a role of the schema";
 

@@ -119,6 +119,15 @@ export const SEAL_SQL: string = `set search_path = pg_catalog; create schema quo
 export const TABLE_SIZES_SQL =
   "select * from quorate.summarize('select to_jsonb(count(*)) from only %s')";
 
+/** Every value is text, because JavaScript would round a large or precise number. */
+export const TABLE_VALUES_SQL = `select name, (value #>> '{}')::json from quorate.summarize(
+  'select to_jsonb(json_agg((select json_object_agg(key, value) from json_each_text(to_json(t.*))))::text)
+    from only %s t') where value is not null`;
+
+/** Makes every sequence skip a value. */
+export const SHIFT_SEQUENCES_SQL =
+  "select nextval(name) from quorate.relations where relkind = 'S'";
+
 /** A row that was written last stands last. The rows travel as text, since jsonb sorts the columns. */
 export const TABLE_CONTENTS_SQL: string = `select name, (value #>> '{}')::json from quorate.summarize(
   'select to_jsonb(json_agg(fields order by place)::text) from (select ctid, to_json(t.*) from only %s t

@@ -1,13 +1,18 @@
-// Warns of mistakes with a pool of `pg` that take more requests to show than a schedule has: a
+// Finds mistakes with a pool of `pg` that take more requests to show than a schedule has: a
 // client that is never given back, and a session's lock on a connection that is given back at once.
 
 import type { EventEmitter } from "node:events";
+import { formatLocation } from "../report/step-text.ts";
 import { Actor } from "../run/actor.ts";
+import { reportLeak } from "../run/leftovers.ts";
 import { Simulation } from "../run/simulation.ts";
 import { findCallSite } from "../sandbox/call-site.ts";
 import { contexts } from "../sandbox/host.ts";
-import { SESSION_LOCK } from "./session-state.ts";
+import { holdsSessionLock, SESSION_LOCK } from "./session-state.ts";
 import { maskSql } from "./sql-text.ts";
+
+const RELEASE_ADVICE =
+  "The pool will run out. Call release in a finally block. If the client is kept on purpose, take it at startup.";
 
 const warnOfSessionLock = (sql: string): void => {
   const actor = contexts.getStore()?.host;
@@ -37,13 +42,18 @@ export const watchPoolClients = (exports: unknown): void => {
     // A client that is taken at startup is meant to be kept. `pool.query` passes a callback.
     if (args.length > 0 || simulation.applications.starting.length > 0) return connecting;
     const at = findCallSite();
+    const { isInSetup } = simulation;
+    const isForRequest = contexts.getStore()?.request !== undefined;
     const check = (client: EventEmitter, isReleased: () => boolean) => {
       if (isReleased() || actor.isDead || client.listenerCount("notification") > 0) return;
-      simulation.coverage.warnUnlessEver(
-        false,
-        `a client of pool.connect()${at ? ` at ${at.file}:${at.line}` : ""}`,
-        "was not released by the end of a schedule, so the pool will run out. Call release in a finally block",
-      );
+      // A job may keep its client in order to stay the leader.
+      if (!isForRequest && holdsSessionLock(actor)) return;
+      const problem = `${actor.name} never released a client of pool.connect()`;
+      const place = at ? ` at ${formatLocation(at)}` : "";
+      // The first request may take a client that all later ones share.
+      if (isInSetup)
+        simulation.warn(`${problem}${place}. Unless it is kept on purpose, call release`);
+      else reportLeak(simulation, actor, { problem, advice: RELEASE_ADVICE, at });
     };
     void connecting.then(
       (client: EventEmitter) => {

@@ -2,6 +2,7 @@
 
 import { hashText } from "../run/actor.ts";
 import { Backend, SqlError } from "./backend.ts";
+import { SHIFT_SEQUENCES_SQL } from "./catalog.ts";
 import { DATABASE } from "./create-schema.ts";
 import type { Statement } from "./framer.ts";
 import type { HeldLocks } from "./held-locks.ts";
@@ -32,7 +33,8 @@ export const getVirtualPid = (connection: string): number => (hashText(connectio
 export interface Input {
   readonly connection: string;
   readonly nowMs: number;
-  readonly action: Action;
+  /** "shift" is no step of a connection. It changes what sequences and `random()` give later. */
+  readonly action: Action | "shift";
 }
 
 /** The state of a connection after a step of the server. */
@@ -70,6 +72,8 @@ export class ScratchDatabase {
   private checksum: string | null = null;
   private restoresLeft = 0;
   private canRestore = true;
+  /** Is added to the name of a connection, to give the seed of its `random()`. */
+  private seedSuffix = "";
 
   /** A view or a function would compare the real `xmin` with the virtual ids of everything else. */
   private readonly usesVirtualIds: boolean;
@@ -102,6 +106,7 @@ export class ScratchDatabase {
 
   async reset(): Promise<void> {
     await this.endSessions();
+    this.seedSuffix = "";
     if (!(this.restoresLeft-- > 0 && (await this.restore()))) await this.useNewCopy();
     if (!this.usesVirtualIds) return;
     const [id] = await this.observer!.query(
@@ -134,6 +139,7 @@ export class ScratchDatabase {
 
   /** Returns when the server can do nothing more without another input. */
   async apply(input: Input): Promise<Answer> {
+    if (input.action === "shift") return this.shift();
     const active = this.sessions.get(input.connection) ?? (await this.connect(input));
     const action =
       typeof input.action === "string" ? input.action : await this.prepare(active, input.action);
@@ -164,6 +170,14 @@ export class ScratchDatabase {
         });
     }
     return reports;
+  }
+
+  private async shift(): Promise<Answer> {
+    await this.observer!.query(SHIFT_SEQUENCES_SQL);
+    this.seedSuffix = " shifted";
+    for (const [connection, session] of this.sessions)
+      if (session.isIdle) await session.start(connection + this.seedSuffix);
+    return [];
   }
 
   /** Reads the committed rows, without waiting for a table that is locked against readers. */
@@ -234,7 +248,7 @@ export class ScratchDatabase {
         : this.spareBackends.splice(index, 1)[0];
     const session = new Session(backend, this.observer!, this.template.stepFile, this.template.log);
     this.sessions.set(connection, session);
-    await session.start(connection);
+    await session.start(connection + this.seedSuffix);
     return session;
   }
 }

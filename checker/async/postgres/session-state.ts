@@ -44,6 +44,10 @@ const isRefusal = (frame: Buffer): boolean =>
 /** For each client, the session whose reply it got in each step. */
 const sessionsByStep = new WeakMap<Actor, Map<number, SessionState>>();
 
+/** Whether one of the client's connections has an advisory lock that outlasts its transactions. */
+export const holdsSessionLock = (client: Actor): boolean =>
+  [...(sessionsByStep.get(client)?.values() ?? [])].some(({ holdsLock }) => holdsLock);
+
 export class SessionState {
   /** For each kind of state that the session has, the statement that created it. */
   private readonly statements = new Map<StateKind, string>();
@@ -63,6 +67,10 @@ export class SessionState {
     for (const kind of started)
       if (kind !== LOCK || !frames.some(isRefusal)) this.statements.set(kind, sql);
     for (const kind of ended) this.statements.delete(kind);
+  }
+
+  get holdsLock(): boolean {
+    return this.statements.has(LOCK);
   }
 
   /** Call it in the step in which the client gets a reply. */

@@ -72,8 +72,7 @@ export class StatementObserver {
     for (const { connection, reply } of answer) {
       const frames = reply?.frames ?? [];
       // A notification that reaches a listener is an effect, like a write.
-      if (!isInSetup && frames.some((frame) => getType(frame) === SERVER.notification))
-        simulation.coverage.activity.effects++;
+      if (frames.some((frame) => getType(frame) === SERVER.notification)) simulation.noteEffect();
       if (frames.every((frame) => getType(frame) === SERVER.notification)) continue;
       const statement = this.unanswered.get(connection)?.shift();
       if (this.trackTransaction(connection, frames, statement === sent)) mayHaveCommitted = true;
@@ -148,7 +147,7 @@ export class StatementObserver {
     for (const table of new Set([...before.keys(), ...after.keys()])) {
       if (before.get(table) === after.get(table)) continue;
       this.tablesWritten.add(table);
-      this.simulation.coverage.activity.effects++;
+      this.simulation.noteEffect();
     }
   }
 }

@@ -8,6 +8,7 @@ import { diffJson } from "../../report/page/trace-data.ts";
 import type { StepEvent, TracedMessage } from "../../report/trace-events.ts";
 import type { Json } from "../../result.ts";
 import type { Counterexample, ScheduleStep, SourceLocation } from "../result.ts";
+import { describeSlowStep } from "./slow-step-text.ts";
 import { formatLane, formatLocation, MAX_SHOWN_ROWS, shorten, splitQuery } from "./step-text.ts";
 
 const MAX_SOURCE_LENGTH = 400;
@@ -107,14 +108,12 @@ const describeFailure = ({ kind, property, message }: Counterexample): Partial<T
 };
 
 /** The headline names a broken invariant already, so its SQL takes the place of the message. */
-const explainFailure = ({
-  message,
-  query,
-  at,
-}: Counterexample): Pick<TraceFacts, "source" | "why"> => {
+const explainFailure = (counterexample: Counterexample): Pick<TraceFacts, "source" | "why"> => {
+  const { message, query, at } = counterexample;
   const sql = splitQuery(query);
   const why = query === undefined ? message.split("\n") : ["This query returned false:", ...sql];
   const quote = query === undefined ? { says: why[0] } : { text: sql.join("\n") };
+  why.push(...describeSlowStep(counterexample));
   return { why, ...(at && { source: { ...quote, at: formatLocation(at) } }) };
 };
 

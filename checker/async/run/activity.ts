@@ -22,6 +22,16 @@ export interface GroupActivity {
   };
 }
 
+/** A request of `world.together` that got a status of 500 or more, or no response, without a fault. */
+export interface ServerError {
+  readonly group: number;
+  readonly request: number;
+  /** For example: `POST /orders gave 503`. */
+  readonly example: string;
+  /** The first schedule in which it did. */
+  readonly schedule: Schedule;
+}
+
 export class Activity {
   /** Grows with each committed write, and each call from an application to a fake, after the setup. */
   effects = 0;
@@ -31,6 +41,8 @@ export class Activity {
   readonly groups: GroupActivity[] = [];
   /** Set if the scenario or one of its processes called an application with `fetch`. */
   fetches: Pick<GroupActivity, "checksReads"> | undefined;
+  /** By request and status. Those that the scenario asserts are removed at the end. */
+  readonly serverErrors = new Map<string, ServerError>();
   readonly failedRequests = new FailedRequests();
   readonly #requests = new Map<string, RequestSummary & { statuses: number[] }>();
 

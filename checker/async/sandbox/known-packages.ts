@@ -7,6 +7,8 @@
 export const KNOWN_PACKAGES = {
   /** Their long timers only close idle connections, so a schedule does not wait for them. */
   pool: ["pg-pool", "postgres", "tarn", "sequelize-pool", "generic-pool"],
+  /** They give every transaction a timeout, which the application never asked for. */
+  transactionTimeout: ["@prisma/client", ".prisma"],
   /** They compare the clock with a time of day, so firing their timers early would run nothing. */
   cron: ["cron", "croner", "node-cron", "node-schedule", "long-timeout"],
   /** Like `cron`, but only in schedules with the detail "job-sites". */

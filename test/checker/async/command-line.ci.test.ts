@@ -121,7 +121,7 @@ test.each([[file], ["."], []])(
       `import { instance } from "${new URL("../index.js", entry)}";
 import { scenario } from "${entry}"; // "quorate/async"
 const followed = instance(() => ({ name: "private" }), {});
-export const idle = scenario(() => { console.assert(followed); }, { randomSchedules: 0 });`,
+export const idle = scenario((world) => { console.assert(followed); return world.later(); }, { randomSchedules: 0 });`,
     );
     expect(await runCli(project, "check", ...target)).toMatchObject({ status: 0, stderr: "" });
   },
@@ -160,7 +160,7 @@ test.each([
   for (const node of ["left", "right", "idle"]) expect(page).toContain(`{"name":"${node}","at":`);
 });
 
-test("check tries a slow step after verified, unless slowSchedules is 0", async () => {
+test("check reports the failure of a slow step, unless the scenario states that none is", async () => {
   const folder = temporaryFolder();
   const source = `import { scenario } from "${entry}"; // "quorate/async"
     const usesToken = (world) => {
@@ -169,11 +169,12 @@ test("check tries a slow step after verified, unless slowSchedules is 0", async 
       world.process("a", () => api.call());
     };
     export const tried = scenario(usesToken);
-    export const untried = scenario(usesToken, { slowSchedules: 0 });`;
+    export const untried = scenario(usesToken, { faults: { late: 0 } });`;
   writeFileSync(join(folder, "token.scenario.mjs"), source);
-  const tried = await runCli(folder, "check", "token.scenario.mjs#tried", "--fail-on-warnings");
-  expect(tried.status).toBe(0);
-  expect(tried.stdout).toContain("no step is slow. If one is, the token has expired");
-  const untried = await runCli(folder, "check", "token.scenario.mjs#untried");
-  expect([untried.status, untried.stdout.includes("no step is slow")]).toEqual([0, false]);
+  const args = ["token.scenario.mjs#tried", "--html", "trace.html"];
+  const tried = await runCli(folder, "check", ...args);
+  expect(tried.status).toBe(1);
+  expect(tried.stdout).toMatch(/the token has expired.*step took 30 s.*faults: \{ late: 0 \}/s);
+  expect(readFileSync(join(folder, "trace.html"), "utf8")).toContain("step took 30 s");
+  expect((await runCli(folder, "check", "token.scenario.mjs#untried")).status).toBe(0);
 });

@@ -92,7 +92,9 @@ describe("a violation", () => {
 
   test("is reported as a deadlock if a process waits forever, unless it is a daemon", async () => {
     const waiting = (daemon: boolean) =>
-      explore((world) => world.process("a", () => new Promise(() => {}), { daemon }));
+      explore((world) =>
+        world.process("a", () => world.later().then(() => new Promise(() => {})), { daemon }),
+      );
     expect((await waiting(false)).verdict).toBe("deadlocked");
     expect((await waiting(true)).verdict).toBe("verified");
   });
@@ -101,10 +103,13 @@ describe("a violation", () => {
 describe("the verdict verified", () => {
   test("names its bounds and assumptions", async () => {
     const options = { faults: { lose: 1, skew: 1 }, reduce: true, randomSchedules: 5 };
-    const text = scenarioText(await explore(scenario(checkout(chargeWithKey), options)));
+    const readsClock: Scenario = (world) => {
+      const db = world.remote("db", { now: Date.now });
+      world.process("a", () => db.now().catch(() => {}));
+    };
+    const text = scenarioText(await explore(scenario(readsClock, options)));
     expect(text).toMatch(/bounds +faults up to lose:1, skew:1; clock jumps of 1000 ms\n/);
     expect(text).toMatch(/assumes +processes and remote objects share no memory/);
-    expect(text).toMatch(/never injected +skew\n/);
     expect(text).toMatch(
       /\nverified scenario schedules=\d+ states=\d+ seconds=\S+ faults=lose:1,skew:1$/,
     );
@@ -113,7 +118,7 @@ describe("the verdict verified", () => {
   test("gives the seed, the modules and the clock one line, and lists them in JSON", async () => {
     const main = () => setTimeout(Date.now, 10 * Math.random());
     const result = await explore((world) => world.process("a", main), { randomSchedules: 0 });
-    expect(scenarioText(result)).toMatch(/assumes +defaults for seeds.*assumptions\.md\n {2}\w/);
+    expect(scenarioText(result)).toMatch(/assumes +defaults for seeds.*assumptions\.md\nverified/);
     for (const text of ["of seed 1", "keeps state", "the clock moves only", "faster than timers"])
       expect(result.assumptions.join()).toContain(text);
   });
@@ -153,7 +158,7 @@ describe("the verdict verified", () => {
         await world.settled(25);
         assert.equal(performance.now(), 26);
       },
-      { randomSchedules: 1 },
+      { randomSchedules: 1, faults: { late: 0 } },
     );
     expect(result).toMatchObject({ verdict: "verified", bounds: { virtualMs: 25 } });
   });

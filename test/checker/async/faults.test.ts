@@ -36,7 +36,7 @@ const call = (
 
 test("a call is lost before or after its effect", async () => {
   expect(await call(1, { lose: 1 })).toEqual(["1 ETIMEDOUT", "1 ok", "ETIMEDOUT"]);
-  expect(await call(1, { lose: 1 }, { faults: [] })).toEqual(["1 ok"]);
+  await expect(call(1, { lose: 1 }, { faults: [] })).rejects.toThrow("lose was never injected");
 });
 
 test("the sender of a one-way message does not learn of its loss", async () => {
@@ -54,7 +54,7 @@ test("one partition fails any number of calls in a row, and may heal", async () 
   expect(outcomes).not.toContain("ETIMEDOUT 2 ok ETIMEDOUT");
 });
 
-test("a timeout beats a response only with a late fault", async () => {
+test("a timeout beats a response with the fault late", async () => {
   const race = (faults: Faults) =>
     collectOutcomes(
       (world, log) => {
@@ -64,7 +64,7 @@ test("a timeout beats a response only with a late fault", async () => {
       },
       { faults },
     );
-  expect(await race({})).toEqual(["value"]);
+  expect(await race({ late: 0 })).toEqual(["value"]);
   expect(await race({ late: 1 })).toEqual(["timeout", "value"]);
 });
 

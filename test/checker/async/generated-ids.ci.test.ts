@@ -45,7 +45,7 @@ const GENERATORS: Record<string, CreateId> = {
   "ObjectId of bson 7": await loadObjectId("bson-7"),
 };
 
-const FEW = { randomSchedules: 10, seconds: 600 };
+const FEW = { randomSchedules: 10, slowSchedules: 0, seconds: 600 };
 
 /** Two processes insert two rows each. */
 const insertsRows =

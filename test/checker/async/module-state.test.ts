@@ -3,7 +3,6 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
-import { isAboutHeldTimer } from "../../../checker/async/run/held-timers.ts";
 import { deadTimers } from "../../../checker/async/search/module-timers.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
@@ -40,11 +39,11 @@ const failIfMoved =
     if (now() > startMs) world.fail("moved");
   };
 
-/** Leaves out the line about a timer that waits for a call, which held-timers.test.ts covers. */
+/** A slow step would fire the timers that these tests leave behind. */
+const NO_SLOW_STEP = { faults: { late: 0 } };
+
 const listLines = async (scenario: Scenario) =>
-  (await explore(scenario)).touchedAssumptions
-    ?.filter((assumption) => !isAboutHeldTimer(assumption))
-    .map(({ text }) => text);
+  (await explore(scenario, NO_SLOW_STEP)).touchedAssumptions?.map(({ text }) => text);
 
 test.for([false, true])(
   "a module's clock still moves after another scenario, with reduce: %s",
@@ -84,7 +83,10 @@ test("a module's timer that is run out cannot fail the check or write a file", a
       writeFileSync(file, "");
     }, 500).unref(),
   );
-  expect([(await explore(callTwice(now))).verdict, existsSync(file)]).toEqual(["verified", false]);
+  expect([(await explore(callTwice(now), NO_SLOW_STEP)).verdict, existsSync(file)]).toEqual([
+    "verified",
+    false,
+  ]);
 });
 
 test.for(["interval", "timer"])(

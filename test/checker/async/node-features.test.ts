@@ -13,7 +13,7 @@ import { brotliCompress, gunzip, gzip, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { explore, fakeFetch } from "../../../checker/async/index.ts";
 import { runOnce } from "./fakes/run-once.ts";
-import { collectOutcomes } from "./outcomes.ts";
+import { collectOutcomes, expectNoFailure } from "./outcomes.ts";
 
 // These are captured before any scenario starts, as a library would do when it loads.
 class UtcDate extends Date {}
@@ -69,7 +69,7 @@ test.each<[string, () => unknown]>([
   ["import()", () => import("crc-32")],
 ])("%s is not real I/O", async (_, main) => {
   const result = await explore((world) => world.process("a", main), { randomSchedules: 2 });
-  expect(result.verdict, result.message).toBe("verified");
+  expectNoFailure(result);
 });
 
 test("an import() that only a later schedule reaches is awaited", async () => {

@@ -1,9 +1,22 @@
 import { expect } from "vitest";
-import { type ExploreOptions, explore, type World } from "../../../checker/async/index.ts";
+import {
+  type ExploreOptions,
+  explore,
+  type ScenarioResult,
+  type World,
+} from "../../../checker/async/index.ts";
 
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Verifies a scenario, and returns every content that its log can have at the end, sorted. */
+/** A test of one feature of Node often has a single order, which gives `unwitnessed`. */
+export const expectNoFailure = ({ verdict, message = "" }: ScenarioResult) => {
+  if (!message.startsWith("nothing can race")) expect(verdict, message).toBe("verified");
+};
+
+/**
+ * Verifies a scenario, and returns every content that its log can have at the end, sorted. No step
+ * is slow, since a sample would not show every content.
+ */
 export const collectOutcomes = async (
   setUp: (world: World, log: unknown[]) => void,
   options: ExploreOptions = {},
@@ -16,9 +29,8 @@ export const collectOutcomes = async (
       await world.settled();
       outcomes.add(log.join(" "));
     },
-    { randomSchedules: 0, seconds: 600, ...options },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600, ...options },
   );
-  expect(result.message).toBeUndefined();
-  expect(result.verdict).toBe("verified");
+  expectNoFailure(result);
   return [...outcomes].sort();
 };

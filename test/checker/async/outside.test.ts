@@ -68,6 +68,7 @@ test("no process starts during the real I/O of the setup", async () => {
     world.process("a", () => isReady || world.fail("started early"));
     await openCounter(world);
     isReady = true;
+    await world.later();
   });
   expect(verdict).toBe("verified");
 });

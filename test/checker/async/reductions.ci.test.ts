@@ -21,15 +21,21 @@ test("each reduction reaches the same states as the full search", async () => {
   let compared = 0;
   let savedSchedules = 0;
   for (const seed of SEEDS) {
-    const options = { ...BUDGETS[seed % BUDGETS.length], randomSchedules: 0, seconds: 600 };
+    const options = {
+      ...BUDGETS[seed % BUDGETS.length],
+      randomSchedules: 0,
+      slowSchedules: 0,
+      seconds: 600,
+    };
     const expected = new Set<string>();
     const full = await explore(createProgram(seed, expected), { ...options, states: MAX_STATES });
     if (full.stoppedBy === "states") continue;
-    expect(full.message, `program ${seed}`).toBeUndefined();
+    // A random program may have no use for one of its faults.
+    expect(full.verdict, `program ${seed}`).toMatch(/verified|unwitnessed/);
     for (const reduce of ["sleep", "states", true] as const) {
       const reached = new Set<string>();
       const reduced = await explore(createProgram(seed, reached), { ...options, reduce });
-      expect(reduced.message, `program ${seed}, reduce: ${reduce}`).toBeUndefined();
+      expect(reduced.message, `program ${seed}, reduce: ${reduce}`).toBe(full.message);
       expect(reached, `program ${seed}, reduce: ${reduce}`).toEqual(expected);
       savedSchedules += full.schedules - reduced.schedules;
     }

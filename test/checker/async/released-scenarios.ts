@@ -1,4 +1,4 @@
-// The scenarios of released-schedules.json, which release 1d859d69 printed. Each fails with a
+// The scenarios of released-schedules.json, which several releases printed. Each fails with a
 // description of all that happened, so a replay that takes another course has another message.
 import type * as Quorate from "../../../checker/async/index.ts";
 import { seededRandom } from "../../support/seeded-random.ts";

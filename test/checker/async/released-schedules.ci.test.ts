@@ -1,5 +1,5 @@
 // A failing scenario prints its schedule, a line that encodes the order of its events, and users
-// keep such lines in tests. The samples were printed by an earlier release. Each must still take
+// keep such lines in tests. The samples were printed by several releases. Each must still take
 // exactly the same steps (`exact`), and fail with the same message.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";

@@ -25,7 +25,7 @@ test("each simplification names a test that exists", () => {
   expect(untested).toEqual([]);
 });
 
-const OPTIONS = { randomSchedules: 0, seconds: 600, reduce: true };
+const OPTIONS = { randomSchedules: 0, slowSchedules: 0, seconds: 600, reduce: true };
 
 const listPrinted = ({ touchedAssumptions = [], warnings = [], message }: ScenarioResult) =>
   [message, ...touchedAssumptions.map(({ text }) => text), ...warnings].join("\n");
@@ -54,19 +54,11 @@ test.each([
 });
 
 test.each([
-  ["body of a response is not delayed", `(await fetch("http://bank.invalid")).text()`, "", []],
-  [
-    "job that writes nothing",
-    "ticks",
-    "let ticks = 0; setInterval(() => ticks++, 1000)",
-    [expect.objectContaining({ text: expect.stringContaining("the clock never reaches") })],
-  ],
-])("a verdict on an application lists {%s} only in JSON", async (text, code, startup, printed) => {
+  ["body of a response is not delayed", `(await fetch("http://bank.invalid")).text()`, ""],
+  ["job that writes nothing", "ticks", "let ticks = 0; setInterval(() => ticks++, 1000)"],
+])("a verdict on an application lists {%s} only in JSON", async (text, code, startup) => {
   const { assumptions, touchedAssumptions } = await checkHandler(code, startup);
-  expect([assumptions.join(), touchedAssumptions]).toEqual([
-    expect.stringContaining(text),
-    printed,
-  ]);
+  expect([assumptions.join(), touchedAssumptions]).toEqual([expect.stringContaining(text), []]);
 });
 
 const postgres = realPostgres(`create table t (id int, at timestamptz default now());
@@ -135,7 +127,7 @@ test.each([
   [
     "closes an idle connection",
     runAll("listen news"),
-    `{ await (await pool.connect()).query("listen news"); await query("table t") }`,
+    `{ await (await pool.connect()).on("notification", () => {}).query("listen news"); await query("table t") }`,
   ],
   [
     "main.cjs:2 takes an advisory lock",

@@ -4,13 +4,13 @@ import {
   assertVerified,
   explore,
   fakeRedis,
-  fakeTables,
   type Scenario,
   scenarioText,
 } from "../../../checker/async/index.ts";
 import { collectOutcomes } from "./outcomes.ts";
 
-const check = (scenario: Scenario) => explore(scenario, { randomSchedules: 0, seconds: 600 });
+const check = (scenario: Scenario) =>
+  explore(scenario, { randomSchedules: 0, seconds: 600, faults: { late: 0 } });
 const report = async (scenario: Scenario) => scenarioText(await check(scenario));
 
 // A background timer fails the scenario after 100 ms, which shows whether it ran. `settled(ms)`
@@ -19,6 +19,7 @@ const sweepUntil =
   (ms?: number): Scenario =>
   async (world) => {
     world.process("a", () => setInterval(() => world.fail("swept"), 100).unref());
+    await world.later();
     await world.settled(ms);
   };
 
@@ -44,16 +45,6 @@ test.each([undefined, 500])("settled(%s) ignores the expiry of keys and signals"
   });
   expect(result.verdict, result.message).toBe("verified");
   expect(result.warnings).toBeUndefined();
-});
-
-test("a replay line from before settled(ms) ran unreferenced timers still fails", async () => {
-  const scenario: Scenario = async (world) => {
-    await sweepUntil(100)(world);
-    world.fail("settled");
-  };
-
-  // A replay line is a saved schedule. This one starts `a` and settles without firing the timer.
-  expect((await explore(scenario, { replay: "1 a :settled" })).message).toBe("settled");
 });
 
 test("the methods of a callable member are remote", async () => {
@@ -99,21 +90,12 @@ test("a fake that is created outside the scenario is a printed assumption", asyn
   expect(await report((world) => world.remote("db", { ...db }).save())).not.toContain(assumption);
 });
 
-test.each([true, false])("fakeTables warns of an open transaction: %s", async (isLeftOpen) => {
-  const text = await report(async (world) => {
-    const transaction = fakeTables(world, { t: { columns: { n: "number" } } }).begin();
-    await transaction.insert("t", { n: 1 });
-    if (!isLeftOpen) await transaction.commit();
-  });
-  expect(text.includes("a transaction of db was still open")).toBe(isLeftOpen);
-});
-
 test("assertVerified prints a verified result only if it has warnings", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
 
   // Only the second scenario gets a warning, because it never calls `save`.
   await assertVerified((world) => world.remote("db", { save() {} }).save());
-  await assertVerified((world) => void world.remote("db", { save() {} }));
+  await assertVerified((world) => void world.remote("db", { save() {}, load() {} }).load());
   expect(warn.mock.calls).toEqual([[expect.stringContaining("never called: db.save")]]);
 });

@@ -5,11 +5,15 @@
 import assert from "node:assert/strict";
 import { describe, expect, test } from "vitest";
 import {
+  assertNoViolation,
   type ExploreOptions,
   explore,
   fakeFetch,
+  type RecordOperation,
+  recordHistory,
   type Scenario,
   scenarioText,
+  type World,
 } from "../../../checker/async/index.ts";
 import { collectOutcomes, sleep } from "./outcomes.ts";
 
@@ -46,20 +50,94 @@ test.each<[string, Scenario]>([
     (world) => void fakeFetch(world, "https://bank.example", { "GET /x": () => new Response() }),
   ],
   ["db.sav was used, but does not exist", (world) => Object(world.remote("db", { save() {} })).sav],
-  ["no remote call was made", () => {}],
   ["clocks and timeouts", (world) => world.process("a", () => sleep(5))],
   ["the bank is open", (world) => world.assume("the bank is open")],
-  [
-    "the process a never ended",
-    (world) => {
-      world.process("a", () => new Promise(() => setInterval(() => {}, 10)));
-      return world.settled(15);
-    },
-  ],
 ])("a verified result says: %s", async (text, scenario) => {
-  const result = await check(scenario);
+  const result = await check(async (world) => {
+    await scenario(world);
+    await world.later();
+  });
   expect(result.verdict).toBe("verified");
   expect(scenarioText(result)).toContain(text);
+});
+
+describe("a fault that is never injected", () => {
+  // The scenario's own calls are never lost, and it neither crashes nor has a clock that jumps.
+  const callsDirectly: Scenario = (world) => world.remote("db", { get() {} }).get();
+
+  test.each(["lose", "duplicate", "partition", "crash", "skew"])(
+    "is no pass: %s",
+    async (fault) => {
+      const faults = { [fault]: 1 };
+      const message = new RegExp(`^the fault ${fault} was never injected.*remove ${fault} from`);
+      expect(await check(callsDirectly, { faults })).toMatchObject({
+        verdict: "unwitnessed",
+        unusedFaults: [fault],
+        message: expect.stringMatching(message),
+      });
+      await expect(
+        assertNoViolation(callsDirectly, { faults, randomSchedules: 5 }),
+      ).rejects.toThrow(message);
+    },
+  );
+
+  test("is no pass: late", async () => {
+    const hasNoTime: Scenario = async (world) => {
+      world.process("a", world.later);
+      await world.settled(0);
+    };
+    expect((await check(hasNoTime, { faults: { late: 1 } })).message).toContain("late was never");
+  });
+});
+
+test.each<[string, string, (world: World) => unknown]>([
+  ["unwitnessed", "only await a local fake", async () => await Promise.resolve()],
+  ["unwitnessed", "also set a timeout", () => clearTimeout(setTimeout(() => {}, 100))],
+  ["unwitnessed", "also choose a value", (world) => world.choose([1, 2])],
+  [
+    "unwitnessed",
+    "also record it",
+    (world) => recordHistory(world)({ f: "read" }, async () => null),
+  ],
+  ["verified", "sleep", () => sleep(5)],
+  ["verified", "call later()", (world) => world.later()],
+])("the verdict is %s if two processes %s", async (verdict, _, main) => {
+  const result = await check((world) => {
+    for (const name of ["a", "b"]) world.process(name, () => main(world));
+  });
+  expect(result.verdict).toBe(verdict);
+  if (verdict !== "verified") expect(result.message).toMatch(/^nothing can race.*world\.remote/);
+});
+
+describe("a recorded history", () => {
+  const fail = () => Promise.reject(new Error("no data"));
+  const checkOperations = (run: (record: RecordOperation) => Promise<unknown>) =>
+    check(async (world) => {
+      await world.later();
+      await run(recordHistory(world, { initial: 0 })).catch(() => {});
+    });
+
+  test.each<[string, (record: RecordOperation) => Promise<unknown>]>([
+    ['a read threw Error("no data")', (record) => record({ f: "read" }, fail)],
+    ["a cas failed", (record) => record({ f: "cas", value: [1, 2] }, async () => false)],
+    ["Pass each operation", async () => {}],
+  ])("without a success is unwitnessed: %s", async (text, run) => {
+    expect(await checkOperations(run)).toMatchObject({
+      verdict: "unwitnessed",
+      message: expect.stringContaining(text),
+    });
+  });
+
+  test("in which one kind of operation always throws gets a warning", async () => {
+    const { verdict, warnings } = await checkOperations(async (record) => {
+      await record({ f: "read" }, async () => 0);
+      await record({ f: "write", value: 1 }, fail);
+    });
+    expect([verdict, warnings]).toEqual([
+      "verified",
+      [expect.stringContaining("write always threw")],
+    ]);
+  });
 });
 
 // `Object(...)` only hides a mistake from the compiler.

@@ -256,8 +256,8 @@ test("a comment accepts one warning of a scenario, in a .js file of a CommonJS p
     "specs/idle.js": `import { scenario } from "quorate/async";
       // quorate-accept "never called"
       export const idle = scenario((world) => {
-        world.remote("db", { get() {} });
-        world.process("a", async () => {});
+        const db = world.remote("db", { get() {}, set() {} });
+        world.process("a", () => db.set().then(db.close));
       });`,
   });
   const { status, stdout, stderr } = await runCliProcess(
@@ -266,7 +266,7 @@ test("a comment accepts one warning of a scenario, in a .js file of a CommonJS p
     "./specs",
     "--fail-on-warnings",
   );
-  expect(stderr).toMatch(/1 warning:\n {2}specs\/idle.js:3: no remote call was made/);
+  expect(stderr).toMatch(/1 warning:\n {2}specs\/idle.js:3: db.close was used, but does not exist/);
   expect(stdout).toMatch(/^verified idle\/idle /m);
   expect(stdout).not.toContain("never called");
   expect(status).toBe(1);

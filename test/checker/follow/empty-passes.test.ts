@@ -56,7 +56,7 @@ test.each([
         ? undefined
         : expect.stringContaining("contradict the state that the code last showed"),
     );
-    expect((await explore(() => void takeRun())).verdict).toBe(
+    expect((await explore((world) => world.later().then(() => void takeRun()))).verdict).toBe(
       isFinished ? "verified" : "violated",
     );
   },
@@ -85,9 +85,10 @@ test("an $observe is final only if it says so, also with complete: true", () => 
 });
 
 test("a scenario that last observed half-done work says that it assumes the hidden steps", async () => {
-  const result = await explore(() => {
+  const result = await explore(async (world) => {
     const run = followTransfer();
     run.debit();
+    await world.later();
     run.$observe(HALF_DONE);
   });
   expect(result.verdict).toBe("verified");
@@ -128,7 +129,7 @@ test("a report does not list the internals of a database as never taken or not o
   const { neverTaken, notObserved, text } = takeRun().$report();
   expect([...neverTaken, ...notObserved].join()).toMatch(/dbBreaksDeadlock.*_internal/);
   expect(text).not.toMatch(/dbBreaksDeadlock|_internal/);
-  const { warnings } = await explore(() => void takeRun());
+  const { warnings } = await explore((world) => world.later().then(() => void takeRun()));
   expect(warnings?.[0]).toMatch(/^never taken in \S+: end, writerCrashes$/);
 });
 

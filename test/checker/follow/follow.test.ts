@@ -243,7 +243,7 @@ describe("follow in a scenario", () => {
       (world) => {
         const raft = followTwoTerms();
         for (const [i, run] of processes.entries())
-          world.process(`p${i}`, () => swallow(() => run(raft)));
+          world.process(`p${i}`, () => world.later().then(() => swallow(() => run(raft))));
       },
       { reduce, randomSchedules: 0 },
     );

@@ -192,7 +192,7 @@ describe("code that stops halfway", () => {
     else expect(followed.$finish).toThrow(message);
   });
 
-  test("is reported for a spec with `finished`, and fails with complete: true", () => {
+  test("fails for a spec with `finished`, and is only reported with complete: false", () => {
     const prepare = (options = {}) => {
       const commit = follow(
         twoPhaseCommit,
@@ -202,8 +202,10 @@ describe("code that stops halfway", () => {
       commit.rmPrepare({ rm: "a" });
       return commit;
     };
-    expect(prepare().$finish().unfinished).toContain("s.rm[a].state is prepared");
-    expect(prepare({ complete: true }).$finish).toThrow("stops halfway");
+    expect(prepare({ complete: false }).$finish().unfinished).toContain(
+      "s.rm[a].state is prepared",
+    );
+    expect(prepare().$finish).toThrow("stops halfway");
   });
 
   const exploreWallet = (pays: boolean, faults: object, options = {}) =>
@@ -235,6 +237,21 @@ describe("code that stops halfway", () => {
     const { verdict, warnings } = await exploreWallet(true, { lose: 1 });
     expect(verdict).toBe("verified");
     expect(warnings).toContainEqual(expect.stringMatching(/after the fault lose.* before pay/));
+  });
+
+  test("is a warning if the code gives up on a slow step", async () => {
+    const { verdict, warnings } = await explore((world) => {
+      const followed = followWallet({});
+      const bank = world.remote("bank", { call(_: AbortSignal) {} });
+      world.process("ann", async () => {
+        followed.read(ann);
+        followed.debit(ann);
+        await bank.call(AbortSignal.timeout(100));
+        followed.pay(ann);
+      });
+    });
+    expect(verdict).toBe("verified");
+    expect(warnings).toContainEqual(expect.stringMatching(/^after a slow step.* before pay/));
   });
 
   test("a crash that the code cannot report is named, and can be hidden", async () => {

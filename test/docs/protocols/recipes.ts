@@ -98,7 +98,7 @@ const exploreRecipe = (recipe: Recipe, { rows, role, faults = {}, scenario }: Re
         },
       });
     },
-    { faults, reduce: true, randomSchedules: 0, seconds: 600 },
+    { faults, reduce: true, randomSchedules: 0, slowSchedules: 20, seconds: 600 },
   );
 
 /** The page's code must pass every schedule of the scenario, and each broken form must fail one. */

@@ -36,5 +36,5 @@ test.each([
 ] as const)("a run of a %s link that has lost its message is finished: %s", (link, isFinished) => {
   const run = sendOne(link);
   run.lose({ message: data });
-  expect(run.$finish().text.includes("unfinished")).toBe(!isFinished);
+  expect(run.$report().text.includes("unfinished")).toBe(!isFinished);
 });

@@ -1,6 +1,7 @@
 // The client's end of a database connection.
 
 import { getSimulation } from "../../run/create-world.ts";
+import { reportOpenTransaction } from "../../run/leftovers.ts";
 import type { NetworkFault, World } from "../../world.ts";
 
 /** A connection runs on TCP, which does not duplicate requests. */
@@ -44,12 +45,17 @@ export class Session {
   }
 }
 
-/** A transaction that is never ended loses its writes, and keeps its locks and its connection. */
-export const warnOfOpenTransaction = (world: World, name: string, isOpen: () => boolean): void => {
+/** `listOpenIds` returns ids such as `a#1`, which start with the id of the owner. */
+export const checkForOpenTransactions = (
+  world: World,
+  name: string,
+  listOpenIds: () => readonly string[],
+): void => {
   const simulation = getSimulation(world);
   simulation.finalChecks.push(() => {
-    if (isOpen())
-      simulation.warn(`a transaction of ${name} was still open at the end of a schedule`);
+    for (const owner of simulation.actors.values())
+      if (listOpenIds().some((id) => id.startsWith(`${owner.id}#`)))
+        reportOpenTransaction(simulation, owner, name);
   });
 };
 

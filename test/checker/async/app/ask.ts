@@ -27,7 +27,7 @@ export const ask = async (
         );
       outcomes.add(answers.join(" "));
     },
-    { randomSchedules: 0, reduce: true, seconds: 600, ...search },
+    { randomSchedules: 0, slowSchedules: 0, reduce: true, seconds: 600, ...search },
   );
   return { ...result, cwd, seen: result.message ?? [...outcomes].sort().join(" | ") };
 };

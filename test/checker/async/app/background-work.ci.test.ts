@@ -14,7 +14,10 @@ import {
 } from "../../../../checker/async/index.ts";
 import { writeApp } from "./write-app.ts";
 
-const EXHAUSTIVE = { randomSchedules: 0, seconds: 600 };
+const EXHAUSTIVE = { randomSchedules: 0, slowSchedules: 0, seconds: 600 };
+
+/** A slow step starts the rounds of jobs too. */
+const SLOW = { slowSchedules: 15 };
 
 const PRELUDE = `const store = require("store");
   const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));`;
@@ -107,7 +110,7 @@ describe("a job that was started with the server", () => {
     expect(result).toMatchObject({ verdict: "verified", bounds: { firings: 1 } });
     expect(result.warnings).toBeUndefined();
     expect(scenarioText(result)).toContain(
-      "no faults; at most 1 early firing of background timers",
+      "no slow step; at most 1 early firing of background timers",
     );
     expect(seen).toEqual(new Set(["job", "done"]));
   });
@@ -121,7 +124,7 @@ describe("a job that was started with the server", () => {
   ])("does not run forever if it polls after %s ms", async (delay, warnings) => {
     const main = `let delay = 1000; const answer = () => store.add("job");
       (async () => { for (;;) { await sleep(${delay}); await store.take("job") } })()`;
-    const result = await search(main);
+    const result = await search(main, {}, SLOW);
     expect([result.verdict, result.warnings]).toEqual(["verified", warnings]);
   });
 
@@ -130,7 +133,7 @@ describe("a job that was started with the server", () => {
       const poll = async () => { timer = undefined; await store.take("job"); timer = setTimeout(poll, ${ms}) };
       poll();
       const answer = async () => { await store.add("job"); if (timer) clearTimeout(timer), poll() }`;
-    const { verdict, warnings } = await search(main);
+    const { verdict, warnings } = await search(main, {}, SLOW);
     expect([verdict, warnings]).toEqual(["verified", undefined]);
   });
 
@@ -140,7 +143,7 @@ describe("a job that was started with the server", () => {
         await Promise.race([sleep(2000), new Promise((resolve) => (wake = resolve))]);
         await store.take("job");
       } })()`;
-    expect((await search(main)).verdict).toBe("verified");
+    expect((await search(main, {}, SLOW)).verdict).toBe("verified");
   });
 
   test("is not mistaken for another loop when both are about to set their next timer", async () => {
@@ -149,7 +152,7 @@ describe("a job that was started with the server", () => {
       const clean = async () => { await store.add(); setTimeout(clean, 600_000) };
       const poll = async () => { timer = undefined; await store.add(); timer = setTimeout(poll, 2000) };
       setTimeout(clean, 1500); timer = setTimeout(poll, 2000)`;
-    const { verdict, warnings } = await search(main);
+    const { verdict, warnings } = await search(main, {}, SLOW);
     expect([verdict, warnings]).toEqual(["verified", undefined]);
   });
 

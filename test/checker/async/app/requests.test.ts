@@ -14,7 +14,7 @@ import {
 } from "../../../../checker/async/index.ts";
 import { writeApp } from "./write-app.ts";
 
-const FEW = { randomSchedules: 0, seconds: 600 };
+const FEW = { randomSchedules: 0, slowSchedules: 0, seconds: 600 };
 
 const sendTwice = (main: string, options: TogetherOptions = {}): Scenario => {
   const entry = writeApp({ "main.cjs": main });

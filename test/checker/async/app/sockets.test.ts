@@ -17,7 +17,7 @@ const search = async (handler: string, client: Client, reduce = true) => {
   const outcomes = new Set<unknown>();
   const result = await explore(
     async (world) => void outcomes.add(await client(world.app("a", entry).origin, world)),
-    { randomSchedules: 0, seconds: 600, reduce },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600, reduce },
   );
   expect(result.verdict, result.message).toBe("verified");
   return { ...result, outcomes: [...outcomes].sort() };

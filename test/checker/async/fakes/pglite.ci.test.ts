@@ -47,7 +47,7 @@ const listFinalCounts = async (
       const { rows } = await db.query("SELECT n FROM counter");
       counts.add(rows[0].n);
     },
-    { reduce: true, randomSchedules: 0, seconds: 600, ...options },
+    { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600, ...options },
   );
   return verdict === "verified" ? [...counts].sort() : `${verdict}: ${message}`;
 };
@@ -133,7 +133,7 @@ test("column defaults use the virtual time, and waiting is a printed assumption"
       const { rows } = await db.query("INSERT INTO t DEFAULT VALUES RETURNING *");
       expect(rows[0].at).toEqual(new Date("2030-01-01T00:00:05Z"));
     },
-    { randomSchedules: 0, seconds: 600 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
   expect(result.verdict, result.message).toBe("verified");
   expect(result.assumptions.join()).toContain("transactions of db never overlap");
@@ -148,7 +148,7 @@ test("a pool prints what it assumes about its size, its events and random values
       await client.query("SELECT random()");
       client.release();
     },
-    { randomSchedules: 0, seconds: 600 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
   for (const text of ["never runs out", "never emits the event error", "of one seed"])
     expect(JSON.stringify(assumptions)).toContain(text);
@@ -163,16 +163,19 @@ const runAndCatch = (sql: string) =>
       await connection.query("INSERT INTO t VALUES (1)");
       await connection.query(sql).catch(() => {});
     },
-    { randomSchedules: 0, seconds: 600 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
 
 test.each([
   ["UPDTE t SET n = 2", "syntax error"],
   ["UPDATE t SET m = 2", 'column "m"'],
   ["DELETE FROM missing", 'relation "missing"'],
-  ["BEGIN", "a transaction of db was still open"],
 ])("remotePGlite warns of %s", async (sql, warning) => {
   expect((await runAndCatch(sql)).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+test("a transaction of remotePGlite that stays open is a violation", async () => {
+  expect((await runAndCatch("BEGIN")).message).toContain("left a transaction of db open");
 });
 
 test.each([

@@ -219,7 +219,8 @@ export const listBugs = (
       name: "redis-semaphore 5.5.0 reports a released lock as lost",
       report: "https://github.com/swarthy/redis-semaphore/pull/206",
       message: /reported as lost/,
-      faults: {},
+      // After a slow step, the lock is not released in time.
+      faults: { late: 0 },
       broken: timelyRelease(packages.semaphore550),
       fixed: timelyRelease(packages.semaphore580),
     },

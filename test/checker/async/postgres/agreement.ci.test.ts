@@ -92,7 +92,7 @@ const listExploredOutcomes = async (
       await world.settled();
       outcomes.add(describeOutcome(variant, transactions, await db.query(BALANCES)));
     },
-    { reduce: true, randomSchedules: 0, seconds: 600 },
+    { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
   expect(message).toBeUndefined();
   return [...outcomes].sort();

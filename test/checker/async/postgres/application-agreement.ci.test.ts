@@ -72,7 +72,7 @@ const listExploredOutcomes = async (program: Program): Promise<string[]> => {
       await world.together(requests, { readOnly: true });
       outcomes.add(describeOutcome(seen, await db.query(CONTENTS)));
     },
-    { randomSchedules: 0, seconds: 900 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 900 },
   );
   expect(message).toBeUndefined();
   return [...outcomes].sort();

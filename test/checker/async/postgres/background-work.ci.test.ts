@@ -30,7 +30,7 @@ const search = async (main: string, targets: readonly string[], options: Explore
       if (main.includes('"GET"'))
         answers.add(await world.inOrder(async () => (await fetch(apps[0].origin)).text()));
     },
-    { randomSchedules: 0, seconds: 600, ...options },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600, ...options },
   );
   return { ...result, answers: [...answers].sort() };
 };

@@ -113,12 +113,20 @@ const search = async (program: Program, skipsOrders: boolean) => {
       // A search that starts again must find everything again.
       if (details !== lastDetails) outcomes = new Set();
       lastDetails = details;
+      // The victim of a deadlock is one of the outcomes, so it need not try again.
+      getSimulation(world).hasReadErrorStatus = true;
       const db = postgres.attach(world);
       const responses = await sendRequests(world, db, program);
       const answers = await Promise.all(responses.map((response) => response.text()));
       outcomes.add(rankTimes(JSON.stringify([answers, await db.query(CONTENTS)])));
     },
-    { reduce: true, randomSchedules: 0, seconds: 1500, faults: program.faults ?? {} },
+    {
+      reduce: true,
+      randomSchedules: 0,
+      slowSchedules: 0,
+      seconds: 1500,
+      faults: program.faults ?? {},
+    },
   );
   expect([message, stoppedBy]).toEqual([undefined, undefined]);
   return { outcomes: [...outcomes].sort(), schedules };
@@ -326,7 +334,7 @@ testInCi.each<[Program, string | undefined]>([
 ])("an incomplete search of %j blames %s for a lost reduction", async (program, cause) => {
   const { verdict, message } = await explore(
     async (world) => void (await sendRequests(world, postgres.attach(world), program)),
-    { reduce: true, randomSchedules: 0, seconds: 600, states: 1 },
+    { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600, states: 1 },
   );
   expect([verdict, /was off, because of (.*?)\. /.exec(message!)?.[1]]).toEqual([
     "incomplete",
@@ -403,7 +411,7 @@ testInCi.each([
         db.invariant("inTurn", `select exists (table ${second}) or not exists (table ${first})`);
         await sendRequests(world, db, race(ORDER, COPY));
       },
-      { reduce: true, randomSchedules: 0, seconds: 600 },
+      { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600 },
     );
     expect(verdict).toBe("violated");
   },
@@ -416,7 +424,7 @@ testInCi(
     const { verdict, schedules } = await explore(
       async (world) =>
         void (await sendRequests(world, postgres.attach(world), race(handler, handler))),
-      { reduce: true, randomSchedules: 0, seconds: 600 },
+      { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600 },
     );
     expect(verdict).toBe("verified");
     expect(schedules).toBeLessThanOrEqual(1000);

@@ -5,6 +5,7 @@ import {
   explore,
   type RealPostgres,
 } from "../../../../checker/async/index.ts";
+import { getSimulation } from "../../../../checker/async/run/create-world.ts";
 import { sleep } from "../outcomes.ts";
 
 export const SCHEMA = `
@@ -56,6 +57,8 @@ export const listOutcomes = async (
   const { message } = await explore(
     async (world) => {
       const { url } = postgres.attach(world);
+      // The victim of a deadlock is one of the outcomes, so it need not try again.
+      getSimulation(world).hasReadErrorStatus = true;
       const seen: string[] = [];
       for (const [index, program] of programs.entries())
         world.process(`client${index}`, async () => {
@@ -64,7 +67,7 @@ export const listOutcomes = async (
       await world.settled();
       outcomes.add(seen.join(" | "));
     },
-    { reduce: true, randomSchedules: 0, seconds: 600, ...options },
+    { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600, ...options },
   );
   return message ?? [...outcomes].sort();
 };

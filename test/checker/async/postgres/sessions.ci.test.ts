@@ -33,6 +33,7 @@ const check = (body: (url: string, world: World) => unknown, options: ExploreOpt
   explore(async (world) => void (await body(postgres.attach(world).url, world)), {
     reduce: true,
     randomSchedules: 0,
+    slowSchedules: 0,
     seconds: 600,
     ...options,
   });
@@ -110,20 +111,45 @@ test.each([
   expect(result.verdict).toBe(verdict);
 });
 
-test.each([
-  ["", [expect.stringMatching(/pool\.connect\(\) at \S*main\.cjs:3 was not released/)]],
-  ["client.release()", []],
-])("a request that ends with {%s} gives the warnings %j", async (ending, expected) => {
+const checkPoolClient = (main: string) => {
   const entry = writeApp({
     "main.cjs": `const { Pool } = require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))});
       const pool = new Pool({ connectionString: process.env.URL });
-      const answer = async () => { const client = await pool.connect();
-        await client.query("delete from logs"); ${ending} }`,
+      const take = async (sql) => { const client = await pool.connect(); await client.query(sql); return client };
+      ${main}`,
   });
-  const { verdict, warnings = [] } = await check((URL, world) =>
-    world.together([world.app("a", entry, { env: { URL } }).request("POST /")]),
+  return check((URL, world) =>
+    world.together([world.app("a", entry, { env: { URL }, shared: true }).request("POST /")]),
   );
-  expect([verdict, warnings]).toEqual(["verified", expected]);
+};
+
+const WRITES = 'const answer = () => pool.query("delete from logs")';
+
+test.each([
+  ["a request", 'const answer = () => take("delete from logs")'],
+  [
+    "a request beside a heartbeat",
+    'setInterval(() => {}, 5000); const answer = () => take("delete from logs")',
+  ],
+  ["a job", `setInterval(() => take("delete from keys"), 5000); ${WRITES}`],
+])("a client that %s never releases is a violation at its line", async (_, main) => {
+  expect((await checkPoolClient(main)).counterexample).toMatchObject({
+    kind: "violated",
+    message: expect.stringMatching(/^a never released a client.*finally/s),
+    at: { file: expect.stringContaining("main.cjs"), line: 3 },
+  });
+});
+
+test.each([
+  ["is released", 'const answer = async () => (await take("delete from logs")).release()'],
+  ["is taken at startup", `take("select"); ${WRITES}`],
+  [
+    "holds a leader's lock",
+    `setTimeout(() => take("select pg_try_advisory_lock(1)"), 5000); ${WRITES}`,
+  ],
+])("a client that %s passes quietly", async (_, main) => {
+  const { verdict, warnings } = await checkPoolClient(main);
+  expect([verdict, warnings]).toEqual(["verified", undefined]);
 });
 
 test("the first to wait can be the victim of a deadlock, as well as the last", async () => {
@@ -188,29 +214,56 @@ const lockBoth = async (url: string, ids: readonly number[], attempts: number) =
   }
 };
 
+const lockInBothOrders = (attempts: number) =>
+  // Both run in one process, so the winner's later statement could be mistaken for a retry.
+  check((url, world) =>
+    world.process("a", () =>
+      Promise.all([
+        lockBoth(url, [1, 2, 1], attempts),
+        sleep(1).then(() => lockBoth(url, [2, 1, 2], attempts)),
+      ]),
+    ),
+  );
+
+test("a deadlock that is caught is a violation, unless it is retried", async () => {
+  expect((await lockInBothOrders(1)).counterexample).toMatchObject({
+    kind: "violated",
+    message: expect.stringMatching(
+      /^db: PostgreSQL reported a deadlock \(40P01\) in \{select from logs.*retry/s,
+    ),
+    at: { file: expect.stringContaining("sessions.ci.test.ts") },
+  });
+  const { verdict, warnings } = await lockInBothOrders(2);
+  expect([verdict, warnings]).toEqual(["verified", undefined]);
+});
+
 test.each([
-  [
-    1,
-    [
-      expect.stringMatching(
-        /^db: PostgreSQL reported a deadlock \(40P01\) in \{select from logs .*\} at \S*sessions\.ci\.test\.ts:\d+, and the process "a" did not/,
-      ),
-    ],
-  ],
-  [2, []],
+  [false, { verdict: "violated", message: expect.stringContaining("assert the status") }],
+  [true, { verdict: "verified", warnings: [expect.stringContaining("did not try again")] }],
 ])(
-  "with %i attempts, a deadlock that is caught gives the warnings %j",
-  async (attempts, expected) => {
-    // Both run in one process, so the winner's later statement could be mistaken for a retry.
-    const { verdict, warnings = [] } = await check((url, world) =>
-      world.process("a", () =>
-        Promise.all([
-          lockBoth(url, [1, 2, 1], attempts),
-          sleep(1).then(() => lockBoth(url, [2, 1, 2], attempts)),
-        ]),
-      ),
-    );
-    expect([verdict, warnings]).toEqual(["verified", expected]);
+  "a deadlock that is answered with 409, if the scenario reads that (%s), gives %j",
+  async (reads, expected) => {
+    const entry = writeApp({
+      "main.cjs": `const { Client } = require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))});
+      const answer = async ({ url }, response) => {
+        const client = new Client(process.env.URL);
+        await client.connect();
+        await client.query("begin");
+        try {
+          for (const id of url.slice(1)) await client.query("update logs set log = 'x' where id = $1", [id]);
+        } catch { response.statusCode = 409 }
+        await client.query("commit");
+      }`,
+    });
+    const result = await check(async (URL, world) => {
+      const start = (name: string) => world.app(name, entry, { env: { URL }, shared: true });
+      const responses = await world.together([
+        start("a").request("POST /12"),
+        start("b").request("POST /21"),
+      ]);
+      if (reads) for (const { status } of responses) expect([200, 409]).toContain(status);
+    });
+    expect(result).toMatchObject(expected);
   },
 );
 

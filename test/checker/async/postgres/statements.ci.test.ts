@@ -103,7 +103,7 @@ const checkInvariant = (sql: string, program: Program) =>
       db.invariant("rule", sql);
       await runProgram(db.url, program);
     },
-    { randomSchedules: 0, seconds: 600 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
 
 test("an invariant sees every commit, and nothing uncommitted", async () => {

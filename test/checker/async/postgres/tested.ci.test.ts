@@ -81,7 +81,7 @@ const check = (body: (setup: Setup) => Promise<unknown>, options: ExploreOptions
         world.app(name, entry, { ...given, env: { DATABASE_URL: db.url, ...given.env } });
       await body({ world, db, start });
     },
-    { randomSchedules: 0, seconds: 600, ...options },
+    { randomSchedules: 0, slowSchedules: 4, seconds: 600, ...options },
   );
 };
 

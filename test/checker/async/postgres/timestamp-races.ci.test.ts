@@ -11,7 +11,7 @@ import {
 import { EQUAL_DATES, NO_DEADLINE_PASSES } from "../../../../checker/async/postgres/assumptions.ts";
 
 const SERVER = join(import.meta.dirname, "ledger-server.cjs");
-const OPTIONS = { reduce: true, randomSchedules: 0, seconds: 600 };
+const OPTIONS = { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600 };
 
 const postgres = realPostgres(`
   create table ledger (id serial, balance int, created_at timestamptz default now());

@@ -21,7 +21,7 @@ const postgres = realPostgres(async (url) => {
   ]);
 });
 
-const OPTIONS = { reduce: true, randomSchedules: 0, seconds: 600 };
+const OPTIONS = { reduce: true, randomSchedules: 0, slowSchedules: 0, seconds: 600 };
 
 const connect = async (url: string) => {
   const client = new pg.Client(url);

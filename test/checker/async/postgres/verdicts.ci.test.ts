@@ -50,6 +50,7 @@ const postgres = realPostgres((url) => runProgram(url, [MIGRATION, REAL_CLOCK_MI
 const check = (body: (db: AttachedPostgres, world: World) => Promise<unknown>) =>
   explore(async (world) => void (await body(postgres.attach(world), world)), {
     randomSchedules: 0,
+    slowSchedules: 0,
     seconds: 600,
   });
 
@@ -124,21 +125,21 @@ test("a schema in SQL gets a warning for 'yesterday', and none for its keywords,
   const program = ["select from orders where now() > all(array[placed, due, paid])"];
   const { warnings } = await explore(
     async (world) => void (await runProgram(fromText.attach(world).url, program)),
-    { randomSchedules: 0, seconds: 600 },
+    { randomSchedules: 0, slowSchedules: 0, seconds: 600 },
   );
   expect(warnings).toEqual([expect.stringContaining("'yesterday' in the schema may come from")]);
 });
 
 test.each([
-  ["begin; delete from holds", ["a transaction of test was still open at the end of a schedule"]],
-  ["begin; delete from holds; commit", []],
-])("a connection that stays open after {%s} gives the warnings %j", async (sql, expected) => {
-  const { warnings = [] } = await check(async (db) => {
+  ["begin; delete from holds", "test left a transaction of db open"],
+  ["begin; delete from holds; commit", undefined],
+])("a connection that stays open after {%s} gives the failure %j", async (sql, expected) => {
+  const { message } = await check(async (db) => {
     const client = new pg.Client(db.url);
     await client.connect();
     await client.query(sql);
   });
-  expect(warnings.filter((warning) => warning.includes("transaction"))).toEqual(expected);
+  expect(message?.split("\n")[0]).toBe(expected);
 });
 
 test("a query of serial that never has a row gives a warning", async () => {

@@ -1,10 +1,11 @@
-// Warns of a deadlock whose victim is not tried again. An application may answer it with a status
+// Reports a deadlock whose victim is not tried again. An application may answer it with a status
 // that looks like an ordinary refusal, and the rollback keeps every invariant.
 
-import { quoteSql } from "../report/step-text.ts";
+import { formatLocation, quoteSql } from "../report/step-text.ts";
 import type { SourceLocation } from "../result.ts";
 import type { Actor } from "../run/actor.ts";
 import type { Coverage } from "../run/coverage.ts";
+import { reportLeak } from "../run/leftovers.ts";
 import type { Simulation } from "../run/simulation.ts";
 import { findUserCallSite } from "../sandbox/call-site.ts";
 import type { Statement } from "./framer.ts";
@@ -23,6 +24,8 @@ interface Sender {
   readonly runningStatement: Statement | undefined;
 }
 
+const ADVICE = "Take the locks in one order, or retry the transaction";
+
 interface Deadlock {
   readonly client: Actor;
   readonly victim: Statement;
@@ -37,7 +40,7 @@ interface Deadlock {
 /** Reading the stack is slow, so a search does it once for each statement and position. */
 const callSitesBySearch = new WeakMap<Coverage, Map<string, SourceLocation | undefined>>();
 
-export class DeadlockWarnings {
+export class UnretriedDeadlocks {
   private readonly unretried = new Set<Deadlock>();
   private readonly callSites = new Map<Statement, SourceLocation | undefined>();
 
@@ -46,13 +49,13 @@ export class DeadlockWarnings {
     private readonly database: string,
     private readonly connections: ReadonlyMap<string, Sender>,
   ) {
-    simulation.finalChecks.push(() => this.warn());
+    simulation.finalChecks.push(() => this.report());
   }
 
   /** Call it while the client sends a statement of a transaction, so that its line is on the stack. */
   locate(statement: Statement, position: number): void {
-    const { coverage } = this.simulation.options;
-    if (coverage === undefined || BOILERPLATE.test(statement.sql)) return;
+    const { coverage, isReported, trace } = this.simulation;
+    if ((!isReported && trace === undefined) || BOILERPLATE.test(statement.sql)) return;
     const known = callSitesBySearch.get(coverage) ?? new Map();
     callSitesBySearch.set(coverage, known);
     const key = `${position} ${removeValues(statement.sql)}`;
@@ -94,22 +97,30 @@ export class DeadlockWarnings {
         this.unretried.delete(deadlock);
   }
 
-  private warn(): void {
-    const { coverage, path } = this.simulation;
+  private report(): void {
+    const { simulation } = this;
     // A fault may have cut the retry short.
-    if (path.faults.length > 0) return;
+    if (simulation.path.faults.length > 0) return;
     for (const { client, victim, timeout } of this.unretried) {
       const at = this.callSites.get(victim);
-      const place = `${quoteSql(victim.sql)}${at === undefined ? "" : ` at ${at.file}:${at.line}`}`;
       const event = timeout
         ? `a ${timeout} ended a deadlock`
         : "PostgreSQL reported a deadlock (40P01)";
-      coverage.warnUnlessEverWith(
-        false,
-        `deadlock in ${this.database} ${removeValues(victim.sql)}`,
-        () =>
-          `${this.database}: ${event} in ${place}, and the process "${client.name}" did not try again. Take the locks in one order, or retry the transaction`,
-      );
+      const describe = (place: string) =>
+        `${this.database}: ${event} in ${quoteSql(victim.sql)}${place}, and the process "${client.name}" did not try again`;
+      // The application may have told its client to try again.
+      if (simulation.hasReadErrorStatus)
+        simulation.coverage.warnUnlessEverWith(
+          false,
+          `deadlock in ${this.database} ${removeValues(victim.sql)}`,
+          () => `${describe(at ? ` at ${formatLocation(at)}` : "")}. ${ADVICE}`,
+        );
+      else
+        reportLeak(simulation, client, {
+          problem: describe(""),
+          advice: `${ADVICE}.${client.application ? " If the client is meant to retry, assert the status that tells it so." : " If its caller is meant to retry, do so in the scenario."}`,
+          at,
+        });
     }
   }
 }
