@@ -9,7 +9,7 @@ export interface RecoveryProof {
   readonly leftOut: readonly number[];
   /** Whether another bound has left out runs. */
   readonly isBounded: boolean;
-  /** The numbers whose limit ends a series of steps that miss the goal. */
+  /** The instance's `realLimits`. */
   readonly assumedLimits: readonly string[];
   readonly idleActions: readonly string[];
 }

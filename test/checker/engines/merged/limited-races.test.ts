@@ -25,6 +25,19 @@ import {
 
 const checkMerged = (instance: Untyped) => checkWithoutAudits(instance, { engine: "merged" });
 
+/** Requires that a design passes only with the `realLimits` that its refusal offers, and returns those. */
+const pasteRealLimits = async (build: (options: object) => Untyped) => {
+  const refused = await checkMerged(build({}));
+  expect(refused.verdict).toBe("incomplete");
+  const [, list] = /write realLimits: (\[.*\]) in/.exec(refused.message!) ?? [];
+  expect(list, refused.message).toBeDefined();
+  const realLimits = JSON.parse(list);
+  const result = await checkMerged(build({ realLimits }));
+  expect(result.verdict, resultText(result)).toBe("verified");
+  expect(result.properties.served.recovery!.limits).toEqual(realLimits);
+  return realLimits;
+};
+
 describe("a duel of proposers that a limit ends", () => {
   const isLow = (s: Untyped) => Math.max(s.proposer.p.ballot, s.proposer.q.ballot) < 7;
   const ONCE: Duel = {
@@ -126,9 +139,9 @@ describe("steps that repeat until a number stops them", () => {
   const finishAtEnd = step((s) => !isShort(s), finish);
   const COUNTED = { liveness: { served: eventually((s: Untyped) => !isShort(s)) } };
 
-  test("pass with that assumption if the goal needs all of them", async () => {
-    const design = build({ ...copyWhile(isShort), finish: finishAtEnd });
-    expect(await listLimitLines(design)).toEqual([ASSUMED]);
+  test("need realLimits if the goal needs all of them", async () => {
+    const actions = { ...copyWhile(isShort), finish: finishAtEnd };
+    expect(await pasteRealLimits((options) => build(actions, {}, options))).toEqual(["copied"]);
   });
 
   test.for([false, true])(
@@ -140,12 +153,10 @@ describe("steps that repeat until a number stops them", () => {
     },
   );
 
-  test("pass with that assumption if each needs a timeout, as a retry with a new id does", async () => {
+  test("need realLimits if each needs a timeout, as a retry with a new id does", async () => {
     const { read, ...others } = copyWhile(isShort);
     const actions = { ...others, read: { ...read, role: "timeout" }, finish: finishAtEnd };
-    expect(await listLimitLines(build(actions))).toEqual([ASSUMED]);
-    const { message } = await checkMerged(build(actions, {}, { realLimits: [] }));
-    expect(message).toContain('add realLimits: ["copied"]');
+    expect(await pasteRealLimits((options) => build(actions, {}, options))).toEqual(["copied"]);
   });
 
   test("pass quietly if each needs a timeout, and the last one sets their count back", async () => {
@@ -158,7 +169,7 @@ describe("steps that repeat until a number stops them", () => {
     expect(await listLimitLines(build(actions))).toEqual([]);
   });
 
-  test("pass with that assumption if a test in the effect ends them after only two", async () => {
+  test("are refused, and offered no realLimits, if only a cap at the end of the type ends them", async () => {
     const Copy = range(0, 2);
     const net = unordered({
       between: oneOf("a", "b"),
@@ -179,7 +190,10 @@ describe("steps that repeat until a number stops them", () => {
       },
     };
     const members = { state: { copied: Copy, net }, init: { copied: 0 } };
-    expect(await listLimitLines(build(actions, members))).toEqual([ASSUMED]);
+    const { verdict, message } = await checkMerged(build(actions, members));
+    expect(verdict).toBe("incomplete");
+    expect(message).toContain("resend stops raising copied at 2 only because its type ends there");
+    expect(message).not.toContain("realLimits");
   });
 
   test("pass quietly if they catch up with another number", async () => {
@@ -188,6 +202,49 @@ describe("steps that repeat until a number stops them", () => {
       finish: step((s) => s.term > 2 && !s.isBusy, finish),
     };
     expect(await listLimitLines(build(actions))).toEqual([]);
+  });
+
+  test("pass quietly if a clock catches up with a deadline that has a range of its own", async () => {
+    const actions = {
+      ...RESTART,
+      tick: {
+        ...step(
+          (s) => s.now < s.until,
+          (s) => s.now++,
+        ),
+        clock: true,
+      },
+      finish: step((s) => s.term > 2 && s.now === s.until, finish),
+    };
+    const members = { state: { now: range(0, 8), until: range(0, 8) }, init: { now: 0, until: 2 } };
+    expect(await listLimitLines(build(actions, members))).toEqual([]);
+  });
+
+  test("name the type, and offer no realLimits, if a lease is renewed up to its end", async () => {
+    const Time = range(0, 4);
+    const actions = {
+      ...RESTART,
+      tick: step(
+        (s) => s.now < s.until,
+        (s) => s.now++,
+      ),
+      renew: step(
+        (s) => s.now < s.until,
+        (s) => (s.until = Math.min(4, s.now + 2)),
+      ),
+      finish: step((s) => s.term > 2, finish),
+    };
+    const members = { state: { now: Time, until: Time }, init: { now: 0, until: 1 } };
+    const { message } = await checkMerged(build(actions, members));
+    expect(message).toContain("renew stops raising until at 4 only because its type ends there");
+    expect(message).not.toContain("realLimits");
+  });
+
+  test("are offered no realLimits if they are the ticks of a declared clock", async () => {
+    const tick = { ...step(isShort, (s) => s.copied++), clock: true };
+    const { message } = await checkMerged(build({ ...RESTART, tick, finish: finishAtEnd }));
+    expect(message).toContain("tick stops for good at copied = 4");
+    expect(message).not.toContain("realLimits");
   });
 
   test("pass quietly if the goal does not wait for them", async () => {
@@ -200,14 +257,14 @@ describe("steps that repeat until a number stops them", () => {
     expect(await listLimitLines(build(actions))).toEqual([]);
   });
 
-  test("pass with that assumption if they are requests that could starve the goal", async () => {
+  test("need realLimits if they are requests that could starve the goal", async () => {
     const { read, ...others } = copyWhile(isShort);
     const actions = {
       ...others,
       read: { ...read, role: "request" },
       finish: step((s) => s.term > 2 && !s.isBusy, finish),
     };
-    expect(await listLimitLines(build(actions))).toEqual([ASSUMED]);
+    expect(await pasteRealLimits((options) => build(actions, {}, options))).toEqual(["copied"]);
   });
 
   test("are refused if they starve the goal, although another node has counted as far", async () => {
@@ -240,7 +297,7 @@ describe("steps that repeat until a number stops them", () => {
     test("are refused, with the name for realLimits", async () => {
       const { verdict, message } = await checkMerged(build(upload));
       expect(verdict).toBe("incomplete");
-      expect(message).toContain('add realLimits: ["copied"]');
+      expect(message).toContain('write realLimits: ["copied"]');
     });
 
     test("pass with that assumption if realLimits lists the number", async () => {
@@ -250,8 +307,11 @@ describe("steps that repeat until a number stops them", () => {
     });
 
     test("are still refused if realLimits lists another number", async () => {
-      const { verdict } = await checkMerged(build(upload, {}, { realLimits: ["written"] }));
+      const { verdict, message } = await checkMerged(
+        build(upload, {}, { realLimits: ["written"] }),
+      );
       expect(verdict).toBe("incomplete");
+      expect(message).toContain('write realLimits: ["written", "copied"]');
     });
 
     test("are still refused if realLimits lists the term", async () => {
@@ -305,8 +365,8 @@ describe("a correct design whose limit ends no retries", () => {
     expect(await listLimits(build({ actions }))).toEqual([]);
   });
 
-  test("passes if each of a few requests takes a term, and names their limit", async () => {
-    const design = build({
+  test("needs realLimits if each of a few requests takes a term", async () => {
+    const members = {
       state: { submitted: range(0, 3), queued: range(0, 2) },
       init: { submitted: 0, queued: 0 },
       actions: {
@@ -325,8 +385,8 @@ describe("a correct design whose limit ends no retries", () => {
         evict: fault(always, (s) => (s.flag = false)),
       },
       liveness: { served: infinitelyOften((s: Untyped) => s.queued === 0) },
-    });
-    expect(await listLimits(design)).toEqual(["submitted"]);
+    };
+    expect(await pasteRealLimits((options) => build(members, options))).toEqual(["submitted"]);
   });
 
   test("passes quietly if each success empties a queue that no retry fills", async () => {
@@ -409,7 +469,7 @@ describe("a correct design whose limit ends no retries", () => {
     },
   };
 
-  describe.for([
+  test.for([
     ["a timeout sets its count of quick retries back", RECONNECT, "retries"],
     ["a step that only counts must run out before the goal", CATCH_UP, "copied"],
     [
@@ -418,15 +478,60 @@ describe("a correct design whose limit ends no retries", () => {
       "copied",
     ],
     ["no retry takes a term, and another number counts work", READ_AND_COPY, "copied"],
-  ] as const)("if %s", ([, members, number]) => {
-    test("passes, and names the limit", async () => {
-      expect(await listLimits(build(members))).toEqual([number]);
-    });
+  ] as const)("needs realLimits if %s", async ([, members, number]) => {
+    expect(await pasteRealLimits((options) => build(members, options))).toEqual([number]);
+  });
+});
 
-    test("is refused if realLimits is given, and lacks that number", async () => {
-      const { verdict, message } = await checkMerged(build(members, { realLimits: [] }));
-      expect(verdict).toBe("incomplete");
-      expect(message).toContain(`realLimits: ["${number}"]`);
+describe("a client whose retries take new ids up to the end of their type", () => {
+  /** After a failover, the broken server answers each request with the id of the one before. */
+  const buildClient = (isBroken: boolean, isCapped: boolean) => {
+    const Id = range(0, isCapped ? 4 : 10);
+    const answer = (s: Untyped) => {
+      s.done = !isBroken || s.term === 0 || s.lastSeen === s.id;
+      s.lastSeen = s.id;
+      s.flag = false;
+    };
+    const retry = (s: Untyped) => {
+      s.id = isCapped ? Math.min(4, s.id + 1) : s.id + 1;
+      s.flag = true;
+    };
+    const actions = {
+      crash: fault(
+        (s) => isOpen(s) && s.isUp,
+        (s) => (s.isUp = false),
+      ),
+      elect: timeout(
+        (s) => !s.isUp,
+        (s) => [nextTerm(s), (s.isUp = true)],
+      ),
+      answer: step((s) => s.isUp && s.flag, answer),
+      retry: timeout((s) => isOpen(s) && !s.flag, retry),
+    };
+    return buildTermDesign({
+      options: { faultsWithin: (s: Untyped) => s.term <= 1 && (isCapped || s.id <= 3) },
+      parts: () => ({
+        state: { id: Id, lastSeen: Id, isUp: boolean },
+        init: { id: 1, lastSeen: 0, isUp: true, flag: true },
+        actions,
+      }),
     });
+  };
+
+  test("gets no pass, and no advice that would give it one, if only that cap ends its retries", async () => {
+    const { verdict, message } = await checkMerged(buildClient(true, true));
+    expect(verdict).toBe("incomplete");
+    expect(message).toContain("retry stops raising id at 4 only because its type ends there");
+    expect(message).not.toContain("realLimits");
+  });
+
+  test("shows its endless retries once the id counts on, as that advice says", async () => {
+    const { verdict, risingRun } = await checkMerged(buildClient(true, false));
+    expect([verdict, risingRun?.why?.rising?.number]).toEqual(["incomplete", "id"]);
+  });
+
+  test.for([true, false])("is verified with a correct server (isCapped: %s)", async (isCapped) => {
+    const result = await checkMerged(buildClient(false, isCapped));
+    expect(result.verdict, resultText(result)).toBe("verified");
   });
 });
