@@ -22,7 +22,6 @@ const describeDoubt = (key: TransactionKey, doubt: Doubt): string => {
 };
 
 export interface Sweeper {
-  /** Does nothing if the sweeps have already begun. */
   start(): void;
   stop(): void;
 }
@@ -60,10 +59,5 @@ export const createSweeper = (
     cancelSweep = manager.schedule(SWEEP_MS.value, () => track(sweep().then(scheduleSweep)));
   };
 
-  return {
-    start: () => {
-      if (cancelSweep === undefined) scheduleSweep();
-    },
-    stop: () => cancelSweep?.(),
-  };
+  return { start: scheduleSweep, stop: () => cancelSweep?.() };
 };

@@ -32,16 +32,15 @@ const openWarehouse = async () => {
     recover: () => [...prepared.keys()],
   };
   const alarms: string[] = [];
-  const warnings: string[] = [];
   const logger = {
     info() {},
-    warn: (_: object, text: string) => void warnings.push(text),
+    warn() {},
     error: (_: object, text: string) => void alarms.push(text),
   };
   const stores = coordinated(node, { warehouse }, { logger, resourceTimeoutMs: 20 });
   const order = (work: string, patienceMs = 60_000) =>
     stores.transaction({ warehouse: work }, { patienceMs });
-  return { node, logger, prepared, finish, warehouse, alarms, warnings, stores, order };
+  return { node, logger, prepared, finish, warehouse, alarms, stores, order };
 };
 
 test.each([
@@ -104,12 +103,16 @@ test("prepare gets the default patience, even if resourceTimeoutMs is shorter", 
   expect(await stores.transaction({ warehouse: "lamp" })).toMatchObject({ type: "committed" });
 });
 
-test("a prepare that returns false commits, with one warning", async () => {
-  const { warehouse, warnings, order } = await openWarehouse();
-  warehouse.prepare = () => false as never;
-  for (const work of ["lamp", "desk"])
-    expect(await order(work)).toMatchObject({ type: "committed" });
-  expect(warnings).toEqual([expect.stringContaining("To refuse a transaction, throw")]);
+test("a prepare that returns false aborts, and one that returns true commits", async () => {
+  const { warehouse, prepared, alarms, order } = await openWarehouse();
+  warehouse.prepare = async (name, work) => prepared.set(name, work) && work === "desk";
+  expect(await order("lamp")).toMatchObject({
+    type: "aborted",
+    refusals: [new Error("prepare returned false")],
+  });
+  expect(prepared.size).toBe(0);
+  expect(await order("desk")).toMatchObject({ type: "committed" });
+  expect(alarms).toEqual([]);
 });
 
 test.each([[[{ name: "quorate-1" }]], ["quorate-1"], [undefined]])(

@@ -50,10 +50,9 @@ const startCluster = async ({
   resourceTimeoutMs = 30_000,
 } = {}) => {
   const alarms: string[] = [];
-  const warnings: string[] = [];
   const logger = {
     info() {},
-    warn: (_: object, text: string) => void warnings.push(text),
+    warn() {},
     error: (_: object, text: string) => void alarms.push(text),
   };
   const home = temporaryFolder();
@@ -105,15 +104,21 @@ const startCluster = async ({
       amount,
       work: [{ store: "shop", work: goods }],
     });
-  return { shop, till, bank, store, start, buy, alarms, warnings };
+  return { shop, till, bank, store, start, buy, alarms };
 };
 
-test("a store warns if prepare returns false, and does not start if recover lists rows", async () => {
-  const { shop, store, start, buy, alarms, warnings } = await startCluster();
+test("a prepare that returns false aborts the transaction, and no money moves", async () => {
+  const { shop, bank, buy, alarms } = await startCluster();
   shop.prepare = () => false;
-  expect(await buy("lamp", 1)).toEqual({ type: "committed" });
-  expect(warnings).toContainEqual(expect.stringContaining("To refuse a transaction, throw"));
+  expect(await buy("lamp", 30)).toEqual({ type: "aborted", reason: "refused", store: "shop" });
+  shop.prepare = () => true;
+  expect(await buy("desk", 1)).toEqual({ type: "committed" });
+  await expect.poll(() => bank.balance({ account: "ann" })).toMatchObject({ amount: 99 });
+  expect(alarms).toEqual([]);
+});
 
+test("a store does not start if recover lists rows", async () => {
+  const { shop, store, start, alarms } = await startCluster();
   await store.close();
   shop.recover = () => [{ name: "1.1" }] as never;
   await expect(start("shop", shop)).rejects.toThrow("an item is not a string");

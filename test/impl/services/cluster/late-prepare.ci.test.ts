@@ -41,7 +41,7 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
 
 const withShop = (
   body: (shop: Awaited<ReturnType<typeof startShop>>) => Promise<void>,
-  options: { sweep?: boolean } = { sweep: true },
+  options: { sweep?: boolean } = {},
 ) => withCluster("raft", async (cluster) => body(await startShop(cluster, options)));
 
 test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone", (orders) =>
@@ -54,21 +54,20 @@ test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone"
     for (const name of ["1.1", ...strangers]) prepared.add(name);
     await sleep(WAIT_MS);
     expect([...prepared]).toEqual(strangers);
-  }, {}),
+  }),
 );
 
-test.each([
-  ["by default while no prepare has failed", {}, "committed"],
-  ["with sweep: false, although a prepare has failed", { sweep: false }, "aborted"],
-])("a running store does not call recover %s", (_, options, type) =>
-  withShop(async ({ resource, order }) => {
-    resource.recover.mockClear();
-    if (type === "aborted") resource.prepare.mockRejectedValueOnce(new Error("sold out"));
-    expect(await order("lamp")).toMatchObject({ type });
-    await sleep(WAIT_MS);
-    expect(resource.recover).not.toHaveBeenCalled();
-  }, options),
-);
+test("with sweep: false, a running store does not call recover", () =>
+  withShop(
+    async ({ resource, order }) => {
+      resource.recover.mockClear();
+      resource.prepare.mockRejectedValueOnce(new Error("sold out"));
+      expect(await order("lamp")).toMatchObject({ type: "aborted" });
+      await sleep(WAIT_MS);
+      expect(resource.recover).not.toHaveBeenCalled();
+    },
+    { sweep: false },
+  ));
 
 test("work that lands after a restart is aborted, although the store has no record of it", () =>
   withShop(async ({ prepared, start }) => {
