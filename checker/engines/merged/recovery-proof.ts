@@ -9,8 +9,6 @@ export interface RecoveryProof {
   readonly leftOut: readonly number[];
   /** Whether another bound has left out runs. */
   readonly isBounded: boolean;
-  /** The instance's `realLimits`. */
-  readonly assumedLimits: readonly string[];
   readonly idleActions: readonly string[];
 }
 
@@ -22,6 +20,5 @@ export const joinProofs = (proofs: readonly RecoveryProof[]): RecoveryProof => (
   outOfTurn: proofs.flatMap((proof) => proof.outOfTurn),
   leftOut: proofs.flatMap((proof) => proof.leftOut),
   isBounded: proofs.some((proof) => proof.isBounded),
-  assumedLimits: proofs.flatMap((proof) => proof.assumedLimits),
   idleActions: proofs.flatMap((proof) => proof.idleActions),
 });

@@ -47,7 +47,7 @@ export const selectWaysToProperty = (
 ): LazyGraph => toLazyGraph(graph, markWaysToProperty(model, labels));
 
 /** For each label, whether its steps count as a way to the goal of a property. */
-export const markWaysToProperty = (model: Model, labels: StepLabels): boolean[] => {
+const markWaysToProperty = (model: Model, labels: StepLabels): boolean[] => {
   const { actions, omitsFaultyOutcomes } = getWaysToProperty(model);
   return labels.steps.map(
     ({ action, isFaulty }) =>

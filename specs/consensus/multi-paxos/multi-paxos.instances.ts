@@ -100,7 +100,8 @@ export const twoAcceptors = instance(
 
 /**
  * A third leader can be told of one command in two slots. To stay small, each ballot has two acceptors and ends when the next
- * starts, and the first two ballots get at most one vote each.
+ * starts, and the first two ballots get at most one vote each by then. The acceptors of the third may also answer late messages,
+ * because a scenario that forbids a fair step shows nothing about progress.
  */
 export const repeatedCommand = instance(
   multiPaxos,
@@ -111,17 +112,18 @@ export const repeatedCommand = instance(
       turns: ({ messages }, _after, { name, args }) => {
         const started = messages.where({ type: "1a" }).length;
         if (name === "phase1a") return args.bal === started;
-        if (name === "phase2a") return args.bal === started - 1;
+        if (name === "phase2a") return args.bal === started - 1 && (args.bal !== 1 || args.slot === 1);
         if (name !== "phase1b" && name !== "phase2b") return started === 3;
+        if (started === 3) return args.acc !== a3;
         return args.m.bal === started - 1 && args.acc !== (args.m.bal === 1 ? a1 : a3);
       },
-      earlyVotes: (_before, _after, { name, args }) =>
+      earlyVotes: ({ messages }, _after, { name, args }) =>
         name !== "phase2b" ||
-        args.m.bal === 2 ||
+        messages.has({ type: "1a", bal: 2 }) ||
         (args.m.bal === 0 ? args.acc === a1 && args.m.slot === 2 : args.acc === a2 && args.m.slot === 1),
     },
     outOfReach: ["steady"],
-    expect: { states: 5_395, generated: 64_758, depth: 24 },
+    expect: { states: 24_507, generated: 298_318, depth: 26 },
   },
 );
 

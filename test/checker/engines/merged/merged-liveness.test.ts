@@ -296,7 +296,7 @@ describe("under a bound", () => {
     const { verdict, message } = await checkMerged(raiseTerm("recovery", false));
     expect([verdict, message]).toEqual([
       "incomplete",
-      expect.stringContaining("must happen (raise)"),
+      expect.stringContaining("cuts off raise, which must happen"),
     ]);
   });
 

@@ -133,9 +133,7 @@ test("symmetry, a cluster, partial order reduction and bounds never verify an un
   const bounded = await check(
     instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }),
   );
-  expect(bounded.message).toContain(
-    "every fair run leaves the bounds, so nothing is known about jobs",
-  );
+  expect(bounded.message).toContain("nothing is known about jobs: the bound within cuts off");
   expect(bounded.properties.jobs.verdict).toBe("incomplete");
 });
 

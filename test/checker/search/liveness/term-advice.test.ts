@@ -27,7 +27,9 @@ describe("the advice on a bound that cuts off fair steps", () => {
       const text = resultText(
         await check(build({ retry: step(isOpen, nextTerm) }, LOW_TERMS), { engine }),
       );
-      expect(text.match(/retry raises term, so write faultsWithin/g)).toHaveLength(1);
+      expect(text.match(/It raises term, so write faultsWithin in place of within/g)).toHaveLength(
+        1,
+      );
       expect(text).not.toContain("guard");
     },
   );
@@ -39,19 +41,52 @@ describe("the advice on a bound that cuts off fair steps", () => {
     expect(result.message).not.toContain("faultsWithin");
   });
 
-  test("offers a guard for a clock", async () => {
-    const tick = { ...step(always, nextTerm), clock: true };
-    const { message } = await check(build({ tick }, LOW_TERMS));
-    expect(message).toContain("Stop the clock tick with a guard");
+  test.for([
+    [3, true],
+    [8, false],
+  ] as const)("asks for a wider type only if it ends too soon: %i", async ([end, isAsked]) => {
+    const { message } = await check(build({ retry: step(isOpen, nextTerm) }, LOW_TERMS, {}, end));
+    expect(message!.endsWith("and let the type of term go up to 8")).toBe(isAsked);
   });
 
-  test("is part of a pass that leaves out the runs with higher terms", async () => {
-    const actions = { outbid: step(isOpen, nextTerm), win: step((s) => s.term === 1, finish) };
-    const { verdict, assumptions } = await check(build(actions, LOW_TERMS));
-    expect(verdict).toBe("verified");
-    expect(assumptions).toContainEqual(
-      expect.stringMatching(/^outbid does not raise term forever/),
-    );
+  test("names the bound to replace if it has a name", async () => {
+    const options = { within: { lowTerms: LOW_TERMS.within } };
+    const { message } = await check(build({ retry: step(isOpen, nextTerm) }, options));
+    expect(message).toMatch(/the bound lowTerms cuts off retry.*by a faultsWithin that keeps term/);
+  });
+
+  describe.for([
+    [
+      "a duel",
+      (isBroken: boolean) => ({
+        outbid: (isBroken ? step : timeout)(isOpen, (s) => [nextTerm(s), (s.flag = true)]),
+        forget: fault(always, (s) => (s.flag = false)),
+        accept: step((s) => s.flag && (!isBroken || s.term === 1), finish),
+      }),
+    ],
+    [
+      "a wait for a clock",
+      (isBroken: boolean) => ({
+        tick: { ...step(always, nextTerm), clock: true },
+        expire: step((s) => isOpen(s) && (isBroken ? s.term === 1 : s.term >= 4), finish),
+        jam: { ...fault((s) => s.term === 1, nextTerm), when: isBroken },
+      }),
+    ],
+  ] as const)("for %s", ([, buildActions]) => {
+    const checkWith = (isBroken: boolean, bound: string) =>
+      check(build(buildActions(isBroken), { [bound]: LOW_TERMS.within }, {}, 8));
+
+    test.for([true, false])("is faultsWithin, and no guard (isBroken: %s)", async (isBroken) => {
+      const { verdict, message } = await checkWith(isBroken, "within");
+      expect(verdict).toBe("incomplete");
+      expect(message).toContain("write faultsWithin in place of within");
+      expect(message).not.toContain("guard");
+    });
+
+    test("verifies the correct design once it is followed, but not the broken one", async () => {
+      expect((await checkWith(false, "faultsWithin")).verdict).toBe("verified");
+      expect((await checkWith(true, "faultsWithin")).risingRun).toBeDefined();
+    });
   });
 });
 

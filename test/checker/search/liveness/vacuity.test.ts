@@ -31,7 +31,7 @@ const ENGINES: EngineOptions[] = [
 
 describe("a server that answers only the client a, under a bound on retries", () => {
   const Client = oneOf("a", "b", "c");
-  const checkServer = (served: Untyped) => {
+  const checkServer = (served: Untyped, retried = ["a", "b"]) => {
     const server = spec({
       name: "server",
       state: { waiting: setOf(Client), tries: range(0, 2) },
@@ -39,7 +39,10 @@ describe("a server that answers only the client a, under a bound on retries", ()
       actions: {
         ask: { params: { c: ["a", "b"] as const }, effect: (s, { c }) => s.waiting.add(c) },
         answer: { effect: (s) => s.waiting.remove("a") },
-        retry: { guard: (s) => s.waiting.size > 0, effect: (s) => void s.tries++ },
+        retry: {
+          guard: (s) => s.waiting.some((c) => retried.includes(c)),
+          effect: (s) => void s.tries++,
+        },
       },
       fairness: { retry: "weak", answer: "weak" },
       liveness: { served },
@@ -53,18 +56,18 @@ describe("a server that answers only the client a, under a bound on retries", ()
   const isServed = (c: string) => leadsTo((s: Untyped) => s.waiting.has(c), isIdle(c));
 
   test.each([
-    ["leadsTo", isServed("b"), "served."],
-    ["infinitelyOften", infinitelyOften(isIdle("b")), "served."],
-    ["eventuallyAlways", eventuallyAlways(isIdle("b")), "served."],
-    ["forEach", forEach(Client, isServed), "served(b)."],
+    ["leadsTo", isServed("b"), "served:"],
+    ["infinitelyOften", infinitelyOften(isIdle("b")), "served:"],
+    ["eventuallyAlways", eventuallyAlways(isIdle("b")), "served:"],
+    ["forEach", forEach(Client, isServed), "served(a), served(b):"],
   ])("leaves %s undecided for b", async (_, property, title) => {
     const { verdict, message } = await checkServer(property);
     expect(verdict).toBe("incomplete");
     expect(message).toContain(`nothing is known about ${title}`);
   });
 
-  test("is verified for a, and names the value whose premise never held", async () => {
-    expect(await checkServer(forEach(oneOf("a", "c"), isServed))).toMatchObject({
+  test("is verified for a if nobody retries, and names the value whose premise never held", async () => {
+    expect(await checkServer(forEach(oneOf("a", "c"), isServed), [])).toMatchObject({
       verdict: "verified",
       strength: { premisesNeverHeld: ["served(c)"] },
     });
