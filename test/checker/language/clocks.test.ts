@@ -125,6 +125,12 @@ describe("a clock that counts up to a bound", () => {
     });
   });
 
+  test("is named in the report of a deadlock, with the ticks that were tried", async () => {
+    expect(resultText(await check(buildLock(() => false)))).toContain(
+      "waiting for tick does not help, even for 1,000 ticks beyond any bound",
+    );
+  });
+
   test("hides no deadlock from a simulation", async () => {
     const simulateLock = (time: number) =>
       simulate(
