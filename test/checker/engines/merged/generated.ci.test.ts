@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { createSearch } from "../../../../checker/check/engine.ts";
+import { NO_FINISH_CHECK_OPTION } from "../../../../checker/check/finish-check.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -34,7 +35,13 @@ test("merged graphs cover every real state, and verdicts equal the exact ones", 
     if (graphs[1].table.count < graphs[0].table.count) outcomes.add("fewer states with pairs");
 
     if (ending !== "exhausted") continue;
-    const expected = await checkWithoutAudits(protocol, { keepGoing: true });
+    // Merging does not check that a run can finish.
+    const exactOptions = {
+      keepGoing: true,
+      engine: "compiled",
+      [NO_FINISH_CHECK_OPTION]: true,
+    } as const;
+    const expected = await checkWithoutAudits(protocol, exactOptions);
     const result = await checkWithoutAudits(protocol, { keepGoing: true, engine: "merged" });
     const listVerdicts = ({ properties }: typeof result) =>
       Object.entries(properties).map(([name, { verdict }]) => [name, verdict]);

@@ -196,9 +196,9 @@ describe("the default check", () => {
       },
       terminal: (s) => s.isDone,
       liveness: {
-        canEnd: when(
+        trivial: when(
           hasLiveness,
-          alwaysReachable((s) => s.isDone),
+          alwaysReachable(() => true),
         ),
       },
     });
