@@ -99,7 +99,8 @@ test("axios reaches the handlers of fakeFetch", () =>
       ]);
       expect(await response.json()).toEqual({ cents: 500 });
     },
-    { randomSchedules: 0, seconds: 600 },
+    // The application gives up after three seconds.
+    { randomSchedules: 0, seconds: 600, faults: { late: 0 } },
   ));
 
 test("each private file of a known package exists", () => {

@@ -121,8 +121,8 @@ export const TABLE_SIZES_SQL =
 
 /** Every value is text, because JavaScript would round a large or precise number. */
 export const TABLE_VALUES_SQL = `select name, (value #>> '{}')::json from quorate.summarize(
-  'select to_jsonb(json_agg((select json_object_agg(key, value) from json_each_text(to_json(t.*))))::text)
-    from only %s t') where value is not null`;
+  'select to_jsonb(json_agg((select coalesce(json_object_agg(key, value), ''{}'')
+    from json_each_text(to_json(t.*))))::text) from only %s t') where value is not null`;
 
 /** Makes every sequence skip a value. */
 export const SHIFT_SEQUENCES_SQL =

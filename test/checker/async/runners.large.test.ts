@@ -26,7 +26,7 @@ const increments = (names) => async (world) => {
       const start = Date.now();
       await new Promise((resolve) => setTimeout(resolve, 60000));
       await new Promise((resolve) => process.nextTick(resolve));
-      assert.equal(new Date() - start, 60000);
+      assert(new Date() - start >= 60000);
       await db.set((await db.get()).value + 1);
     });
   await world.settled();

@@ -13,6 +13,7 @@ import { writeApp } from "../app/write-app.ts";
 const postgres = realPostgres(`
   create table accounts (id serial primary key, balance bigint, updated_at timestamptz);
   insert into accounts (balance) values (9007199254740992);
+  create table without_columns (); insert into without_columns default values;
   create table deposits (id serial, guest text, token uuid default gen_random_uuid(), made_at timestamptz default now());
   create table outbox (deposit int, payload jsonb, code text, secret text, sent_ms bigint, balance bigint)`);
 
