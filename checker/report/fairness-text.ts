@@ -222,10 +222,7 @@ const describeAssumptions = (
   spec: AnySpec | undefined,
 ): (FairnessAdvice | undefined)[] => {
   const { sufficient = [], together, finitelyOften, fullyFair } = why;
-  // A trace of an earlier release may list alternatives, of which one is enough.
-  const fairness = finitelyOften
-    ? (finitelyOften.fairness ?? [])
-    : (together ?? sufficient.slice(0, 1));
+  const fairness = finitelyOften ? (finitelyOften.fairness ?? []) : (together ?? sufficient);
   if (!finitelyOften && fairness.length === 0) {
     if (!fullyFair) return [];
     return spec?.assumeProgress || why.refused

@@ -132,8 +132,8 @@ export const explainWait = (
   const blocked = [...otherGuards.slice(0, MAX_BLOCKED_STEPS), ...usedUp.slice(0, 1)];
   const missingMessages = isExplained ? [] : listMissingMessages(model, [...steps, ...loop]);
   const ignoredMessages = listIgnoredMessages(model, loop);
-  // Without any of these fields, the report of a run that stops would list all guards, as it does
-  // for a trace of an earlier release.
+  // Without any of these fields, the report of a run that stops would list all guards, as that of
+  // a deadlock does.
   const hasNoReason =
     property !== undefined &&
     loop.length === 0 &&

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readItf, readTrace } from "../../../checker/cli/traces/load-trace.ts";
 import { readLog } from "../../../checker/conform/logs/read-log.ts";
+import { describeFairnessAdvice } from "../../../checker/report/fairness-text.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const cwd = temporaryFolder("suite");
@@ -49,4 +50,16 @@ test.each([
 ])("the error for %j names the cause", (text, message) => {
   writeFileSync(join(cwd, "wrong"), text);
   expect(() => readTrace("wrong", cwd)).toThrow(message);
+});
+
+// Release 0.5.0 saved this trace of a door that opens if it is pushed or pulled.
+const TRACE_WITH_ALTERNATIVES = `{"schema":1,"target":"door/one","module":"file:///project/door.ts","constants":{},"verdict":"violated","property":"opens","kind":"liveness","why":{"because":[],"reads":[{"path":["isOpen"],"value":false}],"sufficient":[{"action":"push","fairness":"weak"},{"action":"pull","fairness":"weak"}]},"steps":[{"action":"init","args":{},"state":{"isOpen":false}}],"loop":0,"path":"../door.ts"}`;
+
+test("a stored trace that lists alternative assumptions suggests only one of them", () => {
+  writeFileSync(join(cwd, "door.trace.json"), TRACE_WITH_ALTERNATIVES);
+  const { why, steps } = readTrace("door.trace.json", cwd);
+  expect(steps).toEqual(JSON.parse(TRACE_WITH_ALTERNATIVES).steps);
+  expect(describeFairnessAdvice(why!).flatMap(({ literals }) => literals)).toEqual([
+    'fairness: { push: "weak" },',
+  ]);
 });
