@@ -1,12 +1,12 @@
 // Commits and aborts transactions in a store's resource manager, and retries the calls that fail.
-import { defineLimit } from "../../runtime/limit.ts";
+import { defineLimit, type Limit } from "../../runtime/limit.ts";
 import type { ManagerAdapter } from "../resource-managers/manager-adapter.ts";
 import type { Participant } from "./state.ts";
 import { isBefore, parseKey, type TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-/** The delay before a failed commit or abort is retried. */
-const RETRY_MS = defineLimit("twoPhaseCommit.retryMs", 1_000, { tiny: 1 });
+/** The delay before a failed call of the resource manager is retried. */
+export const RETRY_MS: Limit = defineLimit("twoPhaseCommit.retryMs", 1_000, { tiny: 1 });
 
 /** What the parts of the adapter in resource-manager.ts share. */
 export interface AdapterContext {

@@ -38,6 +38,8 @@ export interface StatusSources<P extends Protocol> {
   readonly alarms?: readonly string[];
   /** Set once the core takes no more steps. */
   readonly end?: "stopped" | "failed" | undefined;
+  /** Names the peers that the node must meet before its core takes steps. */
+  readonly waitingFor?: string | undefined;
 }
 
 /** A core that has ended still holds its last role, and what it knew about the leader and the peers. */
@@ -46,12 +48,14 @@ const describeCore = <P extends Protocol>({
   state,
   alarms: others = [],
   end,
+  waitingFor,
 }: StatusSources<P>): Partial<CoreStatus> => {
   // The position is only for catch-up-watch.ts, and would mean nothing to an operator.
   const { catchUpPosition: _, ...status }: Partial<CoreStatus> = core.standing?.(state) ?? {};
   const alarms = [...others, ...(status.alarms ?? [])];
+  const isWaiting = waitingFor !== undefined && !end;
   return {
-    ...status,
+    ...(isWaiting ? { role: "waiting", also: { for: waitingFor } } : status),
     ...(alarms.length > 0 && { alarms }),
     ...(end && { role: end, behind: {} }),
     ...(end && status.also?.leader !== undefined && { also: { ...status.also, leader: "none" } }),

@@ -117,6 +117,7 @@ export const startWithStaleLogRecovery = async <P extends Protocol>(
       return node.state;
     },
     request: (command, timeoutMs, signal) => node.request(command, timeoutMs, signal),
+    rollCall: node.rollCall,
     moved: (peer, address) => {
       node.moved(peer, address);
       peers[peer] = address;

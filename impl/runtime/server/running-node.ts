@@ -36,6 +36,8 @@ export interface NodeOptions<P extends Protocol> {
   readonly data: string;
   /** Creates the log. Set this only for a node that has never run. */
   readonly initialise?: boolean;
+  /** With `initialise`: nobody has said that the node is new, so it first has to meet all its peers. */
+  readonly awaitsPeers?: boolean;
   /** With `initialise`: the node lost its disk, and must catch up before it counts in a quorum. */
   readonly replace?: boolean;
   /** With `initialise`: the node is new, and a running cluster will add it. */
@@ -72,6 +74,11 @@ export interface RunningNode<P extends Protocol> {
    * answer within the timeout, which is 10,000 ms by default.
    */
   request(command: P["command"], timeoutMs?: number, signal?: AbortSignal): Promise<P["result"]>;
+  /**
+   * Present if the node began on an empty folder, and had yet to meet some peer when it started.
+   * Resolves once it has met them all, and serves.
+   */
+  readonly rollCall?: Promise<void> | undefined;
   /** Updates the address of a peer. */
   moved(peer: NodeId, address: Address): void;
   /** Returns the peers that this node can send to now. */

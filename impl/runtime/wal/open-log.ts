@@ -41,6 +41,8 @@ export interface LogOptions extends LogOwner {
   readonly initialise?: boolean;
   /** With `initialise`: marks the log as the replacement of a lost one, so peers accept it. */
   readonly replace?: boolean;
+  /** With `initialise`: runs just before the log is created, to write a dotfile that it must have. */
+  beforeCreate?(): Promise<void>;
   /**
    * Returns how far an incarnation's log is known to have been durable. A shorter log is refused.
    */
@@ -71,6 +73,7 @@ const OPTION_NAMES = listOptionNames<LogOptions>({
   opens: true,
   initialise: true,
   replace: true,
+  beforeCreate: true,
   reached: true,
   segmentBytes: true,
   aheadBytes: true,
@@ -145,6 +148,7 @@ const openLocked = async <P extends Protocol>(
   const before = await inspectDirectory(files, directory, options);
   await files.restrictToOwner?.(directory);
   for (const path of before.listing.unfinished) await files.remove(path);
+  if (!before.identity) await options.beforeCreate?.();
   const identity =
     before.identity ?? (await initialiseDirectory(files, directory, options, before.listing));
   const { rewrite } = before.listing;

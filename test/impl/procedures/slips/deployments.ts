@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sleep } from "../../services/cluster/virtual-clock.ts";
 import { cutLink, loseConnections, proxies } from "../../services/cluster/virtual-network.ts";
-import { addressOf, type Hosts, type Launch } from "./hosts.ts";
+import { addressOf, type Hosts, type Launch, NEW } from "./hosts.ts";
 import { ALL, ON_RAFT, REPLICATED, SELF_REPAIRING, WITH_BACKUPS } from "./services.ts";
 import type { Deployment } from "./slip.ts";
 
@@ -47,10 +47,10 @@ const behindProxies = (ifDown: "closes" | "holds"): Deployment => ({
 const foundLinkByLink = async (hosts: Hosts): Promise<void> => {
   const ends = ["ab", "ae", "bd", "cd", "ce", "de"].map(([x, y]) => cutLink(x, y));
   const patient = { config: { election: [60_000, 60_000] } };
-  await Promise.all([hosts.start("a"), hosts.start("cd", patient)]);
+  await Promise.all([hosts.start("a", NEW), hosts.start("cd", { ...patient, ...NEW })]);
   assert.equal(await hosts.use("a"), "");
   await hosts.stop("ad");
-  await Promise.all([hosts.start("c"), hosts.start("be", patient)]);
+  await Promise.all([hosts.start("c"), hosts.start("be", { ...patient, ...NEW })]);
   await hosts.start("a", patient);
   await hosts.ask("c", "transfer-leadership", { to: "b" });
   assert.equal(await hosts.use("e"), "");
@@ -80,6 +80,40 @@ const founding: readonly Deployment[] = [
     run: (hosts) => hosts.start("c"),
   },
   {
+    name: "the founders never all run at once, but each two of them meet",
+    services: REPLICATED,
+    founders: "",
+    run: async (hosts) => {
+      for (const pair of ["ab", "ac", "bc"]) {
+        await hosts.stop();
+        await hosts.start(pair);
+        await sleep(1_500);
+      }
+    },
+  },
+  {
+    name: "two founders wait for the third, and are then told to begin without it",
+    services: REPLICATED,
+    founders: "",
+    run: async (hosts) => {
+      await hosts.start("ab");
+      assert.equal(await hosts.use(), "ab");
+      await hosts.start("ab", NEW);
+      await hosts.start("ab");
+    },
+  },
+  {
+    name: "a founder stops for good as soon as it serves",
+    // Without a, the other services need an operator, or have yet to create their first view.
+    services: [...ON_RAFT, ...SELF_REPAIRING, "zab"],
+    founders: "",
+    run: async (hosts) => {
+      await hosts.start("abc");
+      await hosts.nodes.a.node.rollCall;
+      await hosts.stop("a");
+    },
+  },
+  {
     name: "five founders meet link by link",
     services: ["raft"],
     usual: FIVE,
@@ -91,7 +125,7 @@ const founding: readonly Deployment[] = [
     // The quorum store derives its quorums from the list, and rightly reports that they differ.
     services: REPLICATED.filter((name) => name !== "quorum-store"),
     founders: "",
-    run: (hosts) => Promise.all([hosts.start("ab"), hosts.start("c", { peers: "abcd" })]),
+    run: (hosts) => Promise.all([hosts.start("ab"), hosts.start("c", { peers: "abcd", ...NEW })]),
   },
   {
     name: "one founder lists only two of three",
@@ -100,9 +134,9 @@ const founding: readonly Deployment[] = [
     run: async (hosts) => {
       await hosts.start("a", { peers: "ab" });
       // Node a refuses c. But a has no majority without b, so c may still found the cluster.
-      await hosts.start("c");
+      await hosts.start("c", NEW);
       await hosts.stop("a");
-      await hosts.start("b");
+      await hosts.start("b", NEW);
     },
     mayAlarm: true,
   },
@@ -250,7 +284,7 @@ const memberChanges: readonly Deployment[] = [
     usual: { peers: "a" },
     run: async (hosts) => {
       for (const host of "bc") {
-        await hosts.start(host, { peers: "abc" });
+        await hosts.start(host, { peers: "abc", ...NEW });
         await hosts.addMember(host);
       }
     },
@@ -298,7 +332,7 @@ const memberChanges: readonly Deployment[] = [
     founders: "c",
     prepare: async (hosts) => {
       await hosts.stop("c");
-      await hosts.start("ab");
+      await hosts.start("ab", NEW);
     },
     run: async (hosts) => {
       await replaceFounders(hosts);

@@ -1,5 +1,5 @@
 // Slips that start a node on the wrong folder, as a volume that is not mounted does.
-import { anyOf, OTHER_CLUSTER, WIPED } from "./causes.ts";
+import { anyOf, OTHER_CLUSTER, WAITING, WIPED } from "./causes.ts";
 import { ALL, ON_RAFT, REPLACEABLE, REPLICATED } from "./services.ts";
 import type { Slip } from "./slip.ts";
 
@@ -29,7 +29,37 @@ const emptyFolderSlips: readonly Slip[] = [
       await hosts.start("c");
     },
     cause: anyOf(WIPED, OTHER_CLUSTER),
-    undetectable: "emptyFolders",
+  },
+  {
+    name: "two folders are empty while the third node is down",
+    services: ALL,
+    run: async (hosts) => {
+      await hosts.stop();
+      await hosts.start("ab", EMPTY);
+    },
+    cause: WAITING,
+  },
+  {
+    name: "two nodes restart on the folders that they have created by mistake",
+    services: ALL,
+    run: async (hosts) => {
+      await hosts.stop();
+      await hosts.start("ab", EMPTY);
+      await hosts.use();
+      await hosts.start("a", EMPTY);
+      await hosts.start("b", { ...EMPTY, initialise: false });
+    },
+    cause: WAITING,
+  },
+  {
+    name: "four of five folders are empty while the fifth node is down",
+    services: ALL,
+    usual: { peers: "abcde" },
+    run: async (hosts) => {
+      await hosts.stop();
+      await hosts.start("abcd", EMPTY);
+    },
+    cause: WAITING,
   },
   {
     name: "all folders are empty",
@@ -66,7 +96,6 @@ const emptyFolderSlips: readonly Slip[] = [
       await hosts.start("b");
     },
     cause: anyOf(WIPED, OTHER_CLUSTER),
-    undetectable: "emptyFolders",
   },
 ];
 
@@ -79,8 +108,6 @@ const withPrevention = ({ undetectable: _, ...slip }: Slip): Slip => ({
     return slip.run(hosts, service);
   },
   cause: /holds no log.*not mounted/,
-  // A late founder has started correctly, and may hold writes by now.
-  undo: (hosts) => hosts.start(slip.usual?.peers ?? "abc"),
 });
 
 const REPLACED = /this node was replaced/;

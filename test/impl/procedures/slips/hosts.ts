@@ -32,6 +32,9 @@ export interface Write {
   readonly key: string;
 }
 
+/** Declares a node new, as `quorate run` demands. It then does not wait to meet all its peers. */
+export const NEW: Launch = { initialise: true };
+
 /** Long enough for a few elections. */
 const USE_MS = 6_000;
 const RETRY_MS = 400;

@@ -1,12 +1,13 @@
 // Slips in the list of peers. Most try to grow a cluster by making that list longer.
 import { sleep } from "../../services/cluster/virtual-clock.ts";
-import { anyOf, CHANGED_PEERS, NOT_A_MEMBER, OTHER_CLUSTER } from "./causes.ts";
-import type { Hosts } from "./hosts.ts";
+import { anyOf, CHANGED_PEERS, NOT_A_MEMBER, OTHER_CLUSTER, WAITING } from "./causes.ts";
+import { type Hosts, NEW } from "./hosts.ts";
 import { ALL, ON_RAFT, REPLICATED, WITH_FIXED_MEMBERS } from "./services.ts";
 import type { Slip } from "./slip.ts";
 
 const ONE = { peers: "a" };
 const THREE = { peers: "abc" };
+const NEW_THREE = { ...THREE, ...NEW };
 const FIVE = { peers: "abcde" };
 
 /** With fixed members, a refuses the longer list. So it is down, and cannot warn b and c. */
@@ -24,7 +25,7 @@ const growEverywhere = (name: string, run: Slip["run"]): Slip[] => [
 
 const foundSecondCluster = async (hosts: Hosts): Promise<void> => {
   await hosts.stop("a");
-  await hosts.start("bc", THREE);
+  await hosts.start("bc", NEW_THREE);
   await hosts.use();
 };
 
@@ -34,17 +35,34 @@ export const peerSlips: readonly Slip[] = [
     async (hosts) => {
       await hosts.start("a", THREE);
       await sleep(1_500);
-      await hosts.start("bc", THREE);
+      await hosts.start("bc", NEW_THREE);
     },
   ),
   ...growEverywhere("one node grows to three by a longer list, all at once", (hosts) =>
-    hosts.start("abc", THREE),
+    Promise.all([hosts.start("a", THREE), hosts.start("bc", NEW_THREE)]),
   ),
+  {
+    name: "one node grows to three by a longer list, without initialise",
+    services: REPLICATED,
+    usual: ONE,
+    run: (hosts) => hosts.start("abc", THREE),
+    cause: anyOf(OTHER_CLUSTER, CHANGED_PEERS),
+  },
+  {
+    name: "one node grows to three while it is down, without initialise",
+    services: REPLICATED,
+    usual: ONE,
+    run: async (hosts) => {
+      await hosts.stop("a");
+      await hosts.start("bc", THREE);
+    },
+    cause: WAITING,
+  },
   {
     name: "two new nodes list a single node that does not list them",
     services: [...WITH_FIXED_MEMBERS, ...ON_RAFT],
     usual: ONE,
-    run: (hosts) => hosts.start("bc", THREE),
+    run: (hosts) => hosts.start("bc", NEW_THREE),
     cause: OTHER_CLUSTER,
     unaffected: "a",
   },
@@ -67,7 +85,7 @@ export const peerSlips: readonly Slip[] = [
     services: ON_RAFT,
     usual: ONE,
     run: async (hosts) => {
-      await hosts.start("bc", THREE);
+      await hosts.start("bc", NEW_THREE);
       await hosts.use();
       await hosts.tryAddMember("b");
     },
@@ -104,7 +122,7 @@ export const peerSlips: readonly Slip[] = [
     name: "three nodes grow to five by a longer list",
     services: ALL,
     run: async (hosts) => {
-      await hosts.start("de", FIVE);
+      await hosts.start("de", { ...FIVE, ...NEW });
       await hosts.start("a", FIVE);
     },
     cause: anyOf(OTHER_CLUSTER, NOT_A_MEMBER),
@@ -113,7 +131,7 @@ export const peerSlips: readonly Slip[] = [
     name: "a late founder starts with two new nodes and a list of five",
     services: ALL,
     founders: "ab",
-    run: (hosts) => hosts.start("cde", FIVE),
+    run: (hosts) => hosts.start("cde", { ...FIVE, ...NEW }),
     cause: anyOf(OTHER_CLUSTER, NOT_A_MEMBER),
     unaffected: "ab",
   },

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { withCluster } from "../../services/cluster/cluster.ts";
 import { eventually, sleep } from "../../services/cluster/virtual-clock.ts";
-import { type Complaint, Hosts, isStaging } from "./hosts.ts";
+import { type Complaint, Hosts, isStaging, NEW } from "./hosts.ts";
 import { type Column, createSlipService } from "./services.ts";
 import type { Deployment, Row, Slip } from "./slip.ts";
 
@@ -39,7 +39,8 @@ const withHosts = (
       const hosts = new Hosts(cluster, createSlipService(service));
       try {
         hosts.defaults = { ...row.usual };
-        await hosts.start(row.founders ?? row.usual?.peers ?? "abc");
+        if (row.founders === undefined) await hosts.start(row.usual?.peers ?? "abc");
+        else await hosts.start(row.founders, NEW);
         await row.prepare?.(hosts, service);
         await checkHealthy(hosts, "At first");
         hosts.expected = [...hosts.acknowledged];

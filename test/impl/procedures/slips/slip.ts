@@ -6,7 +6,7 @@ export type Steps = (hosts: Hosts, service: Column) => Promise<unknown>;
 
 /** The kinds of slip that look like a correct start. Each is a heading of docs/how-to/slips.md. */
 export const UNDETECTABLE = {
-  emptyFolders: "Empty folders in place of the real ones",
+  emptyFolders: "Empty folders in place of all real ones",
   newMajority: "New nodes that reach no old one",
   partialRestore: "A restore of only some nodes",
   needlessReplacement: "A replacement for a disk that is not lost",
@@ -19,7 +19,7 @@ export interface Row {
   readonly services: readonly Column[];
   /** The usual options of the nodes. By default they list a, b and c. */
   readonly usual?: Launch;
-  /** The hosts that start at first. Default: all that they list. */
+  /** The hosts that start at first, without waiting for the others. Default: all that they list. */
   readonly founders?: string;
   /** Correct steps that come before the row's own. */
   readonly prepare?: Steps;

@@ -48,7 +48,7 @@ export class Cluster {
   readonly failures: string[] = [];
   readonly lines: string[] = [];
   /** Further options of `start`, for the nodes that start from now on. */
-  options: { maxSessions?: number | undefined; config?: object } = {};
+  options: { maxSessions?: number | undefined; config?: object; initialise?: undefined } = {};
   #paths = 0;
 
   constructor(log: LogName) {
@@ -85,8 +85,11 @@ export class Cluster {
   async start(id: string, machine = this.installed[id].machine): Promise<void> {
     await this.stop(id);
     this.installed[id].machine = machine;
+    const { options } = this.installed[id];
     const node: Untyped = await start(this.#getProtocol(machine), {
-      ...this.installed[id].options,
+      ...options,
+      // Many tests begin without some founder, which a node waits for unless it is declared new.
+      initialise: !existsSync(options.data),
       config: CONFIGS[this.log] as never,
       timeoutMs: TIMEOUT_MS,
       ...(this.options as object),
@@ -142,11 +145,11 @@ export class Cluster {
   }
 
   /** Backs up the cluster through a running node, or the folder of a stopped one. */
-  async backUp(id: string): Promise<string> {
+  async backUp(id: string, at = Object.keys(this.nodes)): Promise<string> {
     const { machine, options } = this.installed[id];
     const file = this.#createPath();
     const source =
-      id in this.nodes ? { at: Object.keys(this.nodes).map(addressOf) } : { data: options.data };
+      id in this.nodes ? { at: at.map(addressOf) } : { data: options.data };
     await backup(this.#getProtocol(machine), { file, ...source, timeoutMs: TIMEOUT_MS });
     return file;
   }

@@ -18,14 +18,14 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
     abort: vi.fn(async (name: string) => void prepared.delete(name)),
     recover: vi.fn(async () => [...prepared]),
   };
-  const start = async (id: string, replace = false) => {
+  const start = async (id: string, replace = false, folder = replace ? "empty" : id) => {
     await cluster.stop(id);
     cluster.nodes[id] = await startCommitNode({
       id,
       peers,
       replace,
       coordinator: "till",
-      data: join(cluster.folder, replace ? "empty" : id),
+      data: join(cluster.folder, folder),
       config: { milliseconds: { votes: [VOTE_MS, VOTE_MS] } },
       timeoutMs: 100_000,
       log: (line) => cluster.note(line),
@@ -60,6 +60,7 @@ test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone"
 test("with sweep: false, a running store does not call recover", () =>
   withShop(
     async ({ resource, order }) => {
+      await order("desk");
       resource.recover.mockClear();
       resource.prepare.mockRejectedValueOnce(new Error("sold out"));
       expect(await order("lamp")).toMatchObject({ type: "aborted" });
@@ -168,4 +169,28 @@ test("sweeps go on after recover fails, and end with the store", () =>
     resource.recover.mockClear();
     await sleep(WAIT_MS);
     expect(resource.recover).not.toHaveBeenCalled();
+  }));
+
+test("a store on an empty folder aborts no prepared work while the other nodes are down", () =>
+  withShop(async ({ cluster, prepared, resource, start, order }) => {
+    resource.commit.mockRejectedValue(new Error("the database is down"));
+    expect(await order("lamp")).toMatchObject({ type: "committed" });
+    await cluster.stopAll();
+    await start("shop", false, "unmounted");
+    await sleep(WAIT_MS);
+    expect(resource.abort).not.toHaveBeenCalled();
+
+    resource.commit.mockImplementation(async (name) => void prepared.delete(name));
+    await Promise.all(["shop", "till"].map((id) => start(id)));
+    await sleep(WAIT_MS);
+    expect([[...prepared], resource.abort.mock.calls]).toEqual([[], []]);
+  }));
+
+test("a new store serves once recover works, if that fails just as it has met its peers", () =>
+  withShop(async ({ cluster, resource, start, order }) => {
+    await cluster.stopAll();
+    await start("shop", false, "new shop");
+    resource.recover.mockRejectedValueOnce(new Error("the database is down"));
+    for (const id of ["till", "bank"]) await start(id, false, `new ${id}`);
+    expect(await order("lamp")).toMatchObject({ type: "committed" });
   }));
