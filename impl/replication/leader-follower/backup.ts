@@ -14,6 +14,7 @@ export const createBackupHandlers = (
     role === "leader"
       ? [{ term: epoch, last: lastIndex(log) + (epochStart ? 1 : 0), committed }]
       : undefined,
+  findUnconfirmedEpoch: ({ mode, epoch }) => (mode === "async" ? epoch : undefined),
   rank: ({ log }) => ({ "": rankLog(log) }),
   restore: (node) => {
     const { state, config, self } = node;

@@ -5,6 +5,7 @@ import type { Lsn } from "../core.ts";
 import type { BackupMessage } from "../server/serve-backup.ts";
 import { type Address, formatAddress, parseAddress } from "../tcp/address.ts";
 import { requestBackup } from "../tcp/backup-stream.ts";
+import { requestStatus } from "../tcp/request-status.ts";
 import type { TlsCredentials } from "../tcp/tls.ts";
 import { readSegment } from "../wal/read-segment.ts";
 import { readSegmentHeader } from "../wal/segment.ts";
@@ -20,6 +21,7 @@ export interface DownloadOptions {
 }
 
 const RETRY_MS = 100;
+const STATUS_TIMEOUT_MS = 5_000;
 
 /** Asks each node in turn, and the leader that it names. Passes the first backup to `use`. */
 export const downloadBackup = async <T>(
@@ -34,7 +36,9 @@ export const downloadBackup = async <T>(
     for (const address of candidates) {
       const items = requestBackup(parseAddress(address), security)[Symbol.asyncIterator]() as Items;
       try {
-        const first = await readItem(items).catch((error: Error) => error);
+        const first = await readItem(items)
+          .then((item) => refuseIfDeposed(item, candidates, security))
+          .catch((error: Error) => error);
         if (first instanceof Error) failures.set(address, first.message);
         else if (first instanceof Uint8Array) failures.set(address, `${address}: invalid answer`);
         else if (first.type === "unsupported") throw new BackupError(first.why);
@@ -59,6 +63,28 @@ export const downloadBackup = async <T>(
         "If the cluster has lost its majority, stop a surviving node and back up its folder",
     );
   }
+};
+
+/** Asks the other nodes about a leader that no quorum can confirm. Those that are down cannot object. */
+const refuseIfDeposed = async (
+  item: BackupMessage | Uint8Array,
+  candidates: Iterable<string>,
+  security: TlsCredentials | undefined,
+): Promise<BackupMessage | Uint8Array> => {
+  if (item instanceof Uint8Array || item.type !== "start" || !item.unconfirmed) return item;
+  const { owner, unconfirmed } = item;
+  const addresses = [...new Set([...candidates, ...unconfirmed.peers])];
+  const statuses = await Promise.all(
+    addresses.map((address) =>
+      requestStatus(parseAddress(address), STATUS_TIMEOUT_MS, security).catch(() => undefined),
+    ),
+  );
+  const later = statuses.findIndex(
+    (status) => status?.cluster === owner.cluster && Number(status.also?.epoch) > unconfirmed.epoch,
+  );
+  if (later < 0) return item;
+  const why = `node ${owner.node} was deposed: the node at ${addresses[later]} is in a later epoch`;
+  return { type: "unavailable", why, leader: addresses[later] };
 };
 
 const readItem = async (items: Items): Promise<BackupMessage | Uint8Array> =>

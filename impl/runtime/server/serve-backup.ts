@@ -1,14 +1,14 @@
 // The node's side of a backup. It sends its log files up to the current record, so the state is
 // never serialized and the node keeps serving.
 //
-// Only a leader does this. Its log holds everything that was acknowledged before that moment, and
-// the copy is sent once all of that log is known to be committed. A node with several Raft groups
-// first takes the lead in all of them: only then are their logs a consistent cut, in which no
-// entry depends on one that is missing from another group.
+// Only a leader does this, once a quorum has confirmed that it still leads. Its log then holds
+// everything that was acknowledged before the request, and the copy is sent once all of that log is
+// known to be committed. A node with several Raft groups first takes the lead in all of them: only
+// then are their logs a consistent cut, in which no entry depends on one that another group lacks.
 
 import { createReadStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BackupSupport, Core, Lsn, NodeId, Protocol } from "../core.ts";
+import type { BackupSupport, Core, LeaderProgress, Lsn, NodeId, Protocol } from "../core.ts";
 import { listIncarnations } from "../identity/lineage.ts";
 import { readOrigin } from "../identity/origin.ts";
 import type { Log } from "../wal/log.ts";
@@ -28,6 +28,8 @@ export type BackupMessage =
       readonly lineage?: readonly string[];
       readonly origin?: string | null;
       readonly alarms?: readonly string[];
+      /** Present if no quorum can confirm the lead. The receiver must then ask these addresses. */
+      readonly unconfirmed?: { readonly epoch: number; readonly peers: readonly string[] };
     }
   | { readonly type: "segment" }
   | { readonly type: "end" }
@@ -43,10 +45,10 @@ export interface BackupSource<P extends Protocol> {
   /** Returns undefined until the core has booted. */
   state(): P["state"] | undefined;
   request(command: P["command"], timeoutMs: number): Promise<P["result"]>;
-  addressOf(node: NodeId): string | undefined;
+  peers(): Readonly<Record<NodeId, { readonly address: string }>>;
 }
 
-/** The time for taking the lead, and again for committing the log. */
+/** The time for each of these: taking the lead, confirming it, and committing the log. */
 const STEP_TIMEOUT_MS = 5_000;
 const POLL_MS = 5;
 const CHUNK_BYTES = 2 ** 18;
@@ -67,7 +69,7 @@ export async function* serveBackup<P extends Protocol>(
   } catch (error) {
     const state = source.state();
     const leader = state === undefined ? undefined : backup.leader?.(state);
-    const address = leader ? source.addressOf(leader) : undefined;
+    const address = leader ? source.peers()[leader]?.address : undefined;
     yield {
       type: "unavailable",
       why: (error as Error).message,
@@ -87,20 +89,29 @@ async function* streamLog<P extends Protocol>(
   if (source.state() === undefined) throw new Error(`node ${node} is still starting`);
   await submit(backup.takeLead?.(source.state(), node));
 
-  // Nothing is awaited between these three, so they describe the same moment.
-  const start = backup.progress(source.state(), node);
-  if (start === undefined) throw new Error(`node ${node} is not the leader`);
+  const claimed = backup.progress(source.state(), node);
+  if (claimed === undefined) throw new Error(`node ${node} is not the leader`);
+  const requireSameLead = (): readonly LeaderProgress[] => {
+    const now = backup.progress(source.state(), node);
+    if (now === undefined || now.some(({ term }, i) => term !== claimed[i].term))
+      throw new Error(`node ${node} lost the lead`);
+    return now;
+  };
+  await submit(backup.confirmLead?.(source.state())).catch(({ message }: Error) => {
+    throw new Error(`node ${node} cannot confirm that it still leads: ${message}`);
+  });
+
+  // Nothing is awaited between these four, so they describe the same moment.
+  const start = requireSameLead();
+  const epoch = backup.findUnconfirmedEpoch?.(source.state());
   const { lsn } = log;
   const release = log.retainSegments();
   try {
-    await submit(backup.confirmLead?.(source.state()));
     for (const deadline = performance.now() + STEP_TIMEOUT_MS; ; await sleep(POLL_MS)) {
-      const now = backup.progress(source.state(), node);
-      if (now === undefined || now.some(({ term }, i) => term !== start[i].term))
-        throw new Error(`node ${node} lost the lead`);
-      if (now.every(({ committed }, i) => committed >= start[i].last)) break;
+      if (requireSameLead().every(({ committed }, i) => committed >= start[i].last)) break;
       if (performance.now() > deadline) throw new Error(`node ${node} cannot commit its log`);
     }
+    const peers = Object.values(source.peers()).map(({ address }) => address);
     const segments = await log.listSegments();
     yield {
       type: "start",
@@ -111,6 +122,7 @@ async function* streamLog<P extends Protocol>(
       lineage: listIncarnations(data, log.identity.incarnation, log.peers.values()),
       origin: readOrigin(data) ?? null,
       alarms: source.core.standing?.(source.state()).alarms ?? [],
+      ...(epoch !== undefined && { unconfirmed: { epoch, peers } }),
     };
     for (const { path, firstLsn, size = Number.POSITIVE_INFINITY } of segments) {
       if (firstLsn > lsn) break;
