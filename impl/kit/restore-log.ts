@@ -15,6 +15,7 @@ import { SharedChunksError, UnsavableStateError } from "./machine/capture.ts";
 import type { NodeMemory } from "./node-memory.ts";
 import type { BackupSource, LogRank, Protocol } from "./protocol.ts";
 import { applyRestoreMarker, type RestoreMarker } from "./restore-marker.ts";
+import { ORIGIN_DIGITS } from "./restored-numbers.ts";
 import { fitRetentionToHeap } from "./retention.ts";
 import type { AnyHandlers } from "./runner.ts";
 import type { Schema, Tagged } from "./schema.ts";
@@ -73,7 +74,8 @@ export const restoreLog = <W extends Schema, S>(
   const identity = [used.map(({ header }) => header.id), target.cluster, target.members.toSorted()];
   // Nodes that skip different entries have different states, and must not form a cluster.
   if (skip.length > 0) identity.push([...new Set(skip)].map(String).sort());
-  const origin = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 16);
+  const hash = createHash("sha256").update(JSON.stringify(identity)).digest("hex");
+  const origin = hash.slice(0, ORIGIN_DIGITS);
 
   const { result, skipped } = replayWithSkips(skip, (filter) => {
     const { handlers, memory, position } = replayBackup(protocol, records, target, filter);

@@ -64,6 +64,9 @@ const parseTransactionName = (name: string): number => Number(name.slice(NAME_PR
 const MAX_CONCURRENT_RECOVERIES = 16;
 const MAX_QUOTED_ERRORS = 10;
 
+const FINISH_BY_HAND =
+  "It is left alone. In the resource managers, commit it if one of its participants has, and otherwise abort it.";
+
 const LOGGER_METHODS = { info: "info", warning: "warn", alarm: "error" } as const;
 
 const createAdapter = (
@@ -160,8 +163,8 @@ export const coordinated = <Name extends string>(
       else if (type === "forgotten") forgotten.add(transaction);
       else if (type !== "undecided") {
         const name = formatTransactionName(transaction);
-        const text = `${participant} has prepared ${name}, which this coordinator never began`;
-        adapter.raiseAlarm(name, `${text}. It is left alone.`);
+        const text = `${participant} has prepared ${name}, which this coordinator never began, or has lost in a restore`;
+        adapter.raiseAlarm(name, `${text}. ${FINISH_BY_HAND}`);
         errors.push(new RangeError(text));
       }
     });
@@ -195,7 +198,13 @@ export const coordinated = <Name extends string>(
           ? [log.abort({ transaction })]
           : participants.map((participant) => log.prepared({ transaction, participant }));
       // If the transaction commits, the reply to the last vote in the log says so.
-      const isCommitted = (await Promise.all(votes)).some(({ type }) => type === "committed");
+      const replies = (await Promise.all(votes)).map(({ type }) => type);
+      const isCommitted = replies.includes("committed");
+      // The old cluster may have counted these votes, and another process may have acted on that.
+      if (!isCommitted && refusals.length === 0 && replies.includes("never-begun"))
+        throw new Error(
+          `the outcome of ${formatTransactionName(transaction)} is unknown, because the coordinator was restored from a backup. ${FINISH_BY_HAND}`,
+        );
       const deliveries = await Promise.allSettled(
         participants.map((name) => finish(transaction, name, isCommitted)),
       );

@@ -5,7 +5,8 @@
  *
  * A transaction commits with the last vote. Until then any client may abort it, and asking for its
  * outcome after the deadline aborts it too. It is forgotten once all participants have acknowledged
- * the outcome. Transaction numbers are never reused.
+ * the outcome. Transaction numbers are never reused, even after a restore. A restored coordinator
+ * cannot know what was decided after its backup, so it treats those transactions as never begun.
  *
  * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
  *         Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section
@@ -16,6 +17,7 @@
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { clock } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
+import { isEarlierRestore, skipIssuedNumbers } from "../../kit/restored-numbers.ts";
 import { replicated } from "../../kit/state-machine.ts";
 
 /** The time in which all participants must vote, unless a transaction names its own. */
@@ -37,7 +39,44 @@ export interface CoordinatorState {
   /** The number of the most recent transaction. */
   last: number;
   transactions: Record<number, Transaction>;
+  /** Set from a restore until the next transaction. */
+  isRestored?: true;
+  /** The ranges of numbers whose outcomes were lost in a restore, with both ends included. */
+  skipped?: [first: number, last: number][];
 }
+
+/** A restore skips to the time at this rate, which keeps numbers within the 15 digits of a name. */
+const MAX_TRANSACTIONS_PER_MS = 100;
+
+const skipNumbers = (state: CoordinatorState, first: number, last: number): void => {
+  state.skipped ??= [];
+  state.skipped.push([first, last]);
+};
+
+/** The old cluster may have committed what was undecided at the backup, so it must not abort here. */
+const markRestored = (state: CoordinatorState): void => {
+  state.isRestored = true;
+  const undecided = Object.keys(state.transactions)
+    .map(Number)
+    .filter((number) => state.transactions[number].outcome === "undecided");
+  for (const number of undecided) {
+    delete state.transactions[number];
+    skipNumbers(state, number, number);
+  }
+};
+
+const issueNumber = (state: CoordinatorState, nowMs: number): number => {
+  if (state.isRestored) {
+    const last = skipIssuedNumbers(state.last, nowMs, MAX_TRANSACTIONS_PER_MS);
+    skipNumbers(state, state.last + 1, last);
+    state.last = last;
+    delete state.isRestored;
+  }
+  return ++state.last;
+};
+
+const wasBegun = ({ last, skipped = [] }: CoordinatorState, number: number): boolean =>
+  number <= last && !skipped.some(([from, to]) => from <= number && number <= to);
 
 /** The most transactions that one `pending` result lists. */
 const MAX_PENDING_LISTED = 10_000;
@@ -50,7 +89,7 @@ const updateTransaction = (
 ) => {
   const txn = state.transactions[number];
   if (txn === undefined)
-    return { type: number > state.last ? "never-begun" : "forgotten" } as const;
+    return { type: wasBegun(state, number) ? "forgotten" : "never-begun" } as const;
   edit(txn);
   if (txn.unfinished.length === 0) delete state.transactions[number];
   return { type: txn.outcome };
@@ -90,15 +129,19 @@ export const coordinator = replicated({
     aborted: {},
     /** All have acknowledged. A participant that is still prepared was too late, and aborts. */
     forgotten: {},
+    /** The number was never issued, or its outcome was lost in a restore. */
     "never-begun": {},
     pending: { transactions: z.array(transaction) },
   },
   reads: ["pending"],
   initial: (): CoordinatorState => ({ last: 0, transactions: {} }),
+  afterRestore: (state, origin) => {
+    if (!isEarlierRestore(origin)) markRestored(state);
+  },
   apply: {
     begin: (state, { participants, patience, now = 0 }) => {
       const [unprepared, unfinished] = [[...participants], [...participants]];
-      state.transactions[++state.last] = {
+      state.transactions[issueNumber(state, now)] = {
         outcome: "undecided",
         deadline: now + patience,
         unprepared,

@@ -17,7 +17,7 @@ import { type Change, type Cursor, isBefore } from "./change-history.ts";
 import { collectKeys, executeCommands } from "./execute.ts";
 import { parseNarrowTime, parseWideTime } from "./integers.ts";
 import { reply } from "./reply.ts";
-import { isFromOtherRestore, skipVersions, skipVersionsAtFirstWrite } from "./restored-versions.ts";
+import { isFromOtherRestore, markRestored, skipVersionsAtFirstWrite } from "./restored-versions.ts";
 import {
   advanceTime,
   capExpiry,
@@ -204,7 +204,7 @@ export const keyValue = replicated({
   reads: ["get", "list", "read", "watch"],
   initial: emptyStore,
   chunks: storeChunks,
-  afterRestore: skipVersions,
+  afterRestore: markRestored,
   admit: (store, command, context) =>
     command.type === "put" ||
     command.type === "delete" ||

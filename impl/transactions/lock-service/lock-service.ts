@@ -3,10 +3,11 @@
  * of any minority of its nodes. A protected resource must reject every token that is smaller than
  * one it has seen.
  *
- * A state machine has no clock, and the clocks of clients need not agree. So a lease ends when
- * another client states that it has waited out the lease's whole length, by its own clock, since it
- * learned of the lease. The holder counts from before its request, so its lease ends first if both
- * clocks run at the same rate. If they do not, the tokens still protect the data.
+ * The clocks of nodes and clients need not agree. So a lease ends when another client states that it
+ * has waited out the lease's whole length, by its own clock, since it learned of the lease. The
+ * holder counts from before its request, so its lease ends first if both clocks run at the same
+ * rate. If they do not, the tokens still protect the data. A node's clock matters only after a
+ * restore, when it says how many tokens to skip.
  *
  * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
  *         Cache Consistency", 1989; Burrows, "The Chubby Lock Service for Loosely-Coupled
@@ -15,7 +16,9 @@
  */
 import { z } from "zod";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
+import { clock } from "../../kit/clock.ts";
 import { dictionary, name as nameField, natural } from "../../kit/fields.ts";
+import { isEarlierRestore, skipIssuedNumbers } from "../../kit/restored-numbers.ts";
 import { replicated } from "../../kit/state-machine.ts";
 
 const name = nameField(1_024).describe("name of the lock");
@@ -34,7 +37,11 @@ interface LockService {
   locks: Record<string, Lock>;
   /** The last lease number. All locks share this counter, so free locks need no state. */
   lease: number;
+  /** Set from a restore until the next lease. */
+  isRestored?: true;
 }
+
+const MAX_LEASES_PER_MS = 1_000;
 
 /** A state machine of locks with leases and fencing tokens. Run it as `raft(lockService)`. */
 export const lockService = replicated({
@@ -46,8 +53,9 @@ export const lockService = replicated({
       waited: natural
         .optional()
         .describe("lease number from a `held` result, once you have waited out its whole length"),
+      now: clock,
     },
-    renew: { name, token },
+    renew: { name, token, now: clock },
     release: { name, token },
     holder: { name },
   },
@@ -62,19 +70,22 @@ export const lockService = replicated({
   },
   reads: ["holder"],
   initial: (): LockService => ({ locks: dictionary(), lease: 0 }),
+  afterRestore: (service, origin) => {
+    if (!isEarlierRestore(origin)) service.isRestored = true;
+  },
   apply: {
-    acquire: (service, { name, milliseconds, waited }) => {
+    acquire: (service, { name, milliseconds, waited, now }) => {
       const lock = getLock(service, name);
       // A lease that was renewed in the meantime has a different number.
       if (lock !== undefined && lock.lease !== waited) return heldResult(lock);
-      const token = ++service.lease;
+      const token = issueLease(service, now);
       service.locks[name] = { token, lease: token, milliseconds };
       return { type: "granted", token, milliseconds };
     },
-    renew: (service, { name, token }) => {
+    renew: (service, { name, token, now }) => {
       const lock = getLock(service, name);
       if (lock?.token !== token) return { type: "lost" };
-      lock.lease = ++service.lease;
+      lock.lease = issueLease(service, now);
       return { type: "granted", token, milliseconds: lock.milliseconds };
     },
     release: (service, { name, token }) => {
@@ -92,6 +103,14 @@ export const lockService = replicated({
 trustBuiltInReads(lockService);
 
 const getLock = ({ locks }: LockService, name: string): Lock | undefined => locks[name];
+
+const issueLease = (service: LockService, nowMs: number | undefined): number => {
+  if (service.isRestored) {
+    service.lease = skipIssuedNumbers(service.lease, nowMs, MAX_LEASES_PER_MS);
+    delete service.isRestored;
+  }
+  return ++service.lease;
+};
 
 const heldResult = ({
   lease,

@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
+import { coordinator } from "../../../../impl/commit/replicated-coordinator/coordinator.ts";
+import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
 import { dictionary } from "../../../../impl/kit/fields.ts";
 import { combineGroups } from "../../../../impl/kit/groups.ts";
 import { restoreLog } from "../../../../impl/kit/restore-log.ts";
@@ -175,6 +177,26 @@ test("the first write to a stored, restored store gets the same version in every
   const result = keyValue.apply.put(state, { type: "put", key: "k", value: "", now: 1 } as Untyped);
   expect(result).toMatchObject({ version: 1_094_462_355_308 });
 });
+
+test.each([
+  [keyValue, { type: "put", key: "k", value: "" }, { version: 1_800_000_000_000_001 }],
+  [lockService, { type: "acquire", name: "k" }, { token: 1_800_000_000_000_001 }],
+  [coordinator, { type: "begin", participants: [] }, { transaction: 180_000_000_000_001 }],
+])("the first number of a stored, restored $name is the same in every release", (...row) => {
+  const [machine, command, expected]: Untyped[] = row;
+  const file = new URL("stored/restored-counters.json", import.meta.url);
+  const { state } = startOnLog(raft(machine), JSON.parse(readFileSync(file, "utf8"))[machine.name]);
+  expect(machine.apply[command.type](state, { ...command, now: 1.8e12 })).toMatchObject(expected);
+});
+
+test.each([lockService, coordinator])(
+  "a replay of a restore by 0.12.0 leaves the state of $name as that release did",
+  (machine: Untyped) => {
+    const state = machine.initial();
+    machine.afterRestore(state, "0123456789abcdef");
+    expect(state).toEqual(machine.initial());
+  },
+);
 
 describe("several survivors", () => {
   const put = (key: string) => ({

@@ -95,7 +95,7 @@ const putAll = (store: Store, ...keys: string[]): Store => {
 
 const reload = (store: Store): Store => JSON.parse(JSON.stringify(store));
 
-test("a watch cannot continue on a store that was restored from an earlier or a sibling state", async () => {
+test("a watch cannot continue on a store that 0.12.0 restored from an earlier or a sibling state", async () => {
   const original = putAll(keyValue.initial(), "backed-up");
   const restored = ["0123456789abcdef", "fedcba9876543210"].map((origin) => {
     const store = reload(original);
@@ -106,6 +106,16 @@ test("a watch cannot continue on a store that was restored from an earlier or a 
   for (const [before, after] of [[original, restored[0]], restored, restored.toReversed()])
     await expect(watchStore(after, before.version + 1).next()).rejects.toThrow(WatchCompacted);
   expect(await take(watchStore(restored[0], restored[0].version), 1)).toMatchObject([{ key: "c" }]);
+});
+
+test("a watch from after the backup fails on a restored store, also before its first write", async () => {
+  const original = putAll(keyValue.initial(), "backed-up");
+  const restored = reload(original);
+  keyValue.afterRestore?.(restored, "0123456789abcdef01");
+  const from = putAll(original, "undone").version + 1;
+  await expect(watchStore(restored, from).next()).rejects.toThrow(WatchCompacted);
+  putAll(restored, "a", "b");
+  await expect(watchStore(restored, from).next()).rejects.toThrow(WatchCompacted);
 });
 
 test("a watch uses the history of the node that it calls if the leader lacks it", async () => {
