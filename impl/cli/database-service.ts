@@ -20,7 +20,7 @@ const commands = {
     prefix: key.optional().describe("only keys with this prefix"),
     from: key.optional().describe("start at this key"),
     until: key.optional().describe("stop before this key"),
-    most: natural.min(1).max(10_000).default(100).describe("maximum number of rows"),
+    most: natural.min(1).optional().describe("maximum number of rows (default: all)"),
   },
   ranges: {},
   split: { key: key.describe("the first key of the new range") },
@@ -48,7 +48,10 @@ const createHandlers = (
     get: async ({ key }) => ({ type: "value", value: await db.transaction((tx) => tx.get(key)) }),
     put: ({ key, value }) => awaitCommit(db.transaction((tx) => tx.put(key, value))),
     delete: ({ key }) => awaitCommit(db.transaction((tx) => tx.delete(key))),
-    list: async (range) => ({ type: "rows", rows: await db.transaction((tx) => tx.list(range)) }),
+    list: async (range) => {
+      const rows = await db.transaction((tx) => tx.list(range));
+      return { type: "rows", rows, more: rows.more };
+    },
     ranges: () => ranges(),
     split: ({ key }) => ranges(db.split(key)),
     merge: ({ key }) => ranges(db.merge(key)),

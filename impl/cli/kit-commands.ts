@@ -5,6 +5,7 @@ import { type ClientOptions, connect } from "../kit/client.ts";
 import { withoutClock } from "../kit/clock.ts";
 import { findFeed } from "../kit/feed.ts";
 import { flagName, parseFlags } from "../kit/flags.ts";
+import { withListLimit } from "../kit/paged-list.ts";
 import type { Protocol } from "../kit/protocol.ts";
 import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
@@ -190,7 +191,8 @@ export const installAsk = (
     askCommand.command(name).description(`send a command to a node of ${service.name}`),
     machineOption,
   );
-  for (const [type, fields] of Object.entries(service.commands)) {
+  for (const [type, declared] of Object.entries(service.commands)) {
+    const fields = withListLimit(declared);
     const command = serviceCommand
       .command(type)
       .description(formatFieldFlags(fields))

@@ -168,25 +168,18 @@ export const kvCas = ([key]: readonly string[], flags: KvCasFlags): Promise<numb
   );
 };
 
-/** Number of keys to fetch in one request. */
-const PAGE_SIZE = 1_000;
-
-export const kvList = ([prefix = ""]: readonly string[], flags: KvListFlags): Promise<number> => {
-  const { after = "", most = Number.POSITIVE_INFINITY } = flags;
-  const fetchAllPages = async (store: KvClient): Promise<Answer> => {
-    const keys: string[] = [];
-    for (;;) {
-      const limit = Math.min(PAGE_SIZE, most - keys.length);
-      const answer = await store.list({ prefix, after: keys.at(-1) ?? after, most: limit });
-      if (answer.type !== "keys") return answer;
-      keys.push(...answer.keys);
-      if (answer.keys.length < limit || keys.length === most) return { type: "keys", keys };
-    }
-  };
-  return runKvCommand(flags, undefined, fetchAllPages, (answer) =>
-    "keys" in answer && answer.keys.length > 0 ? [EXIT_DONE, answer.keys.join("\n")] : [EXIT_DONE],
+export const kvList = ([prefix = ""]: readonly string[], flags: KvListFlags): Promise<number> =>
+  runKvCommand(
+    flags,
+    undefined,
+    (store) => store.list({ prefix, after: flags.after, most: flags.most }),
+    (answer) => {
+      if (answer.type !== "keys" || answer.keys.length === 0) return [EXIT_DONE];
+      if (answer.more && !flags.json)
+        process.stderr.write("quorate: there are more keys; pass the last one as --after\n");
+      return [EXIT_DONE, answer.keys.join("\n")];
+    },
   );
-};
 
 /** A node holds each poll of a watch for a while, which must not count toward `--timeout`. */
 const POLL_SECONDS = 1;

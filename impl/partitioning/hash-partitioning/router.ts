@@ -45,7 +45,10 @@ export interface Router {
   put(row: Fields<"put">): RouterReply<"written">;
   /** Deletes a row. */
   delete(row: Fields<"delete">): RouterReply<"written">;
-  /** Lists the rows of one key, in the order of their sort keys. */
+  /**
+   * Lists all rows of one key, in the order of their sort keys. With `most`, it stops there, and
+   * `more` says whether others follow.
+   */
   list(rows: Fields<"list">): RouterReply<"rows">;
   /** Returns the owners of all slots, as far as the node in `options.at` knows them. */
   slots(): Promise<{ readonly type: "slots"; readonly ranges: readonly SlotRange[] }>;

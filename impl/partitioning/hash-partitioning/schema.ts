@@ -1,5 +1,6 @@
 // The settings, messages, log records, commands and state of the hash-partitioned store.
 import { interval, name, natural, node as nodeName, text, z } from "../../kit/fields.ts";
+import { type Paging, pageLimit, withMore } from "../../kit/paged-list.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
 import { hashText } from "../hash.ts";
@@ -32,6 +33,12 @@ const slotStatus = z.object({
     .nullable(),
 });
 
+const PAGES_OF_ROWS: Paging<{ readonly sort: string }> = {
+  field: "rows",
+  continueAfter: (row) => ({ from: row.sort }),
+  isRepeat: (row, last) => row.sort === last.sort,
+};
+
 const row = { key, sort: sort.default("").describe("sort key, which orders the rows of a key") };
 export const rowCommands = {
   get: row,
@@ -41,7 +48,7 @@ export const rowCommands = {
     key,
     from: sort.default("").describe("first sort key to list"),
     until: sort.optional().describe("sort key at which to stop, exclusive"),
-    most: natural.min(1).default(100).describe("maximum number of rows"),
+    most: pageLimit(natural.min(1).default(100), PAGES_OF_ROWS),
   },
 };
 /** Set only to the value from an `ask` result for the same key. */
@@ -77,7 +84,7 @@ export const hashPartitioningSchema = schema({
   results: {
     value: { value: value.nullable() },
     written: {},
-    rows: { rows },
+    rows: withMore({ rows }),
     /** The slot has reached its destination. */
     arrived: {},
     /** The owner of each slot as far as this node knows, and the addresses of the nodes. */

@@ -1,6 +1,6 @@
 // The quorum store's API for programs: run a node in this process, or connect to remote nodes.
 
-import { type ClientOptions, connect } from "../../kit/client.ts";
+import { type ClientOptions, openRequests } from "../../kit/client.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { START_OPTION_NAMES } from "../../kit/start-options.ts";
@@ -34,7 +34,7 @@ export interface Store {
    * returned `minRead`, pass that as `r`, or the `cas` may miss that write and erase it.
    */
   readonly cas: (request: CommandFields<"cas">) => Answer<"written" | "different" | "unknown">;
-  /** Lists keys in order, up to `most` (default: 100). */
+  /** Lists all keys in order. With `most`, it stops there, and `more` says whether others follow. */
   readonly list: (request?: CommandFields<"list">) => Answer<"keys">;
   /** Closes the connection, or stops the node if it runs in this process. */
   readonly close: () => Promise<void>;
@@ -65,8 +65,8 @@ export const startStore = async (options: StoreOptions): Promise<StartedStore> =
 
 /** Connects to the nodes of a running store. */
 export const connectStore = (options: ClientOptions): Store => {
-  const client = connect(store, options);
-  return createStoreClient((command) => client[command.type](command as never), client.close);
+  const { request, close } = openRequests(store, options);
+  return createStoreClient(request as (command: Command) => Promise<Result>, close);
 };
 
 const createStoreClient = (

@@ -1,6 +1,7 @@
 // The quorum store's settings, messages, log records, commands and results, and their types.
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
+import { PAGES_OF_KEYS, pageLimit, withMore } from "../../kit/paged-list.ts";
 import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
 
@@ -165,7 +166,7 @@ export const quorumStoreSchema = {
     list: {
       prefix: text.optional().describe("only keys with this prefix"),
       after: text.optional().describe("only keys after this one"),
-      most: natural.min(1).max(10_000).optional().describe("maximum number of keys (default: 100)"),
+      most: pageLimit(natural.min(1).max(10_000).optional(), PAGES_OF_KEYS),
     },
   },
   results: {
@@ -178,7 +179,7 @@ export const quorumStoreSchema = {
     value: { value: text.nullable(), version: version.nullable() },
     /** A `cas` changed nothing, because the key has this value. */
     different: { value: text.nullable() },
-    keys: { keys: key.array() },
+    keys: withMore({ keys: key.array() }),
     /** The value may have been written, or may still be. */
     unknown: { why: text },
     /** Nothing was written. */

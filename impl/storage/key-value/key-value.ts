@@ -10,6 +10,7 @@ import { addWatchSupport, trustBuiltInReads } from "../../kit/built-in-machines.
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
+import { PAGES_OF_KEYS, pageLimit, withMore } from "../../kit/paged-list.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { admitWrite } from "./admission.ts";
 import { fromStoredKey, RESERVED, toStoredKey } from "./binary-text.ts";
@@ -151,11 +152,14 @@ export const keyValue = replicated({
       now,
       rewind,
     },
-    /** Lists the keys with `prefix` that come after `after`, in order. */
+    /**
+     * Lists the keys with `prefix` that come after `after`, in order. Its method returns them all,
+     * unless it is given `most`. The result then has `more`, which says whether others follow.
+     */
     list: {
       prefix: z.string().default("").describe("only keys with this prefix"),
       after: z.string().default("").describe("start after this key"),
-      most: natural.max(1_000).default(100).describe("maximum number of keys"),
+      most: pageLimit(natural.max(1_000).default(100), PAGES_OF_KEYS),
       now,
     },
     /** Executes Redis commands atomically, if the `watched` keys still have the given versions. */
@@ -184,7 +188,7 @@ export const keyValue = replicated({
     value: { value: z.string().nullable(), version, expires: natural.optional() },
     /** A `cas` changed nothing, because the key has this value. */
     different: { value: z.string().nullable(), version, expires: natural.optional() },
-    keys: { keys: z.array(z.string()) },
+    keys: withMore({ keys: z.array(z.string()) }),
     /**
      * Replies in order. If there are fewer than commands, the rest were not executed, because the
      * answer would be too long.

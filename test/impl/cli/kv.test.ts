@@ -64,7 +64,11 @@ test("kv put, get, cas, delete and list print their results and exit statuses", 
   expect(await kv("list", "x")).toEqual([0, ""]);
   expect(await kv("list", "s", "--most", "1", "--json")).toEqual([
     0,
-    '{"type":"keys","keys":["shape"]}\n',
+    '{"type":"keys","keys":["shape"],"more":false}\n',
+  ]);
+  expect(await kv("list", "--most", "1")).toEqual([
+    0,
+    expect.stringMatching(/(?=.*there are more keys)(?=.*colour\n)/s),
   ]);
   expect(await kv("delete", "colour")).toEqual([0, "deleted\n"]);
   expect(await kv("get", "colour")).toEqual([1, 'quorate: there is no key "colour"\n']);

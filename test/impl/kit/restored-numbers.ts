@@ -15,7 +15,6 @@
  */
 import {
   boolean,
-  type Write,
   instance,
   mutant,
   type Read,
@@ -23,6 +22,7 @@ import {
   record,
   setOf,
   spec,
+  type Write,
 } from "../../../specs/language/index.ts";
 
 const RATE = 2;

@@ -4,13 +4,13 @@ import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
 import { coordinator } from "../../../../impl/commit/replicated-coordinator/coordinator.ts";
-import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
 import { dictionary } from "../../../../impl/kit/fields.ts";
 import { combineGroups } from "../../../../impl/kit/groups.ts";
 import { restoreLog } from "../../../../impl/kit/restore-log.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
 import { serverCluster } from "../timed-cluster.ts";
 import { logs, type Untyped } from "./logs.ts";
 

@@ -40,8 +40,9 @@ test("startStore serves every command, and keeps its data across a restart", asy
   expect(await reopened.list({ after: "colour", most: 1 })).toEqual({
     type: "keys",
     keys: ["size"],
+    more: false,
   });
-  expect(await reopened.list({ most: 0 })).toMatchObject({
+  expect(await reopened.list({ most: -1 })).toMatchObject({
     type: "refused",
     why: expect.stringContaining("1 to 10000"),
   });

@@ -148,8 +148,7 @@ export class Cluster {
   async backUp(id: string, at = Object.keys(this.nodes)): Promise<string> {
     const { machine, options } = this.installed[id];
     const file = this.#createPath();
-    const source =
-      id in this.nodes ? { at: at.map(addressOf) } : { data: options.data };
+    const source = id in this.nodes ? { at: at.map(addressOf) } : { data: options.data };
     await backup(this.#getProtocol(machine), { file, ...source, timeoutMs: TIMEOUT_MS });
     return file;
   }

@@ -7,7 +7,8 @@ import { eventually, sleep } from "./virtual-clock.ts";
 test("a database's status shows how far a node lags, until it has caught up", () =>
   withCluster("raft", async ({ folder }) => {
     const peers = { a: addressOf("a"), b: addressOf("b"), c: addressOf("c") };
-    const startNode = (id: string) => startDatabase({ id, peers, data: join(folder, id), initialise: true });
+    const startNode = (id: string) =>
+      startDatabase({ id, peers, data: join(folder, id), initialise: true });
     const a = await startNode("a");
     expect((await a.status()).also).toEqual({ groups: 4, leaderless: 4, committed: 0 });
 
