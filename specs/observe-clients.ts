@@ -38,7 +38,7 @@ export const observeClients = <
     if (record === undefined) return action;
     const effect = (s: Write<S> & Read<S> & { observed: Write<NoInfer<G>> }, args: Args<A[keyof A]>) => {
       record(s.observed, s, args);
-      action.effect(s, args);
+      action.effect(s, args as never);
     };
     return { ...action, effect };
   });

@@ -34,3 +34,28 @@ program({
   // @ts-expect-error: after a plain function, helpers know the processes too.
   liveness: { canFinish: alwaysReachable((s) => s.reader.at === "done") },
 });
+
+// Actions may stand above the processes, and the properties below still know those.
+program({
+  ...shared,
+  actions: {
+    clear: { guard: (s) => s.isSet, effect: (s) => void (s.isSet = false) },
+    // @ts-expect-error: there is no such variable.
+    typo: { params: { w: Writer }, effect: (s) => void (s.isSte = false) },
+  },
+  processes: (process) => ({ writer: process({ once: { write: (s) => void (s.isSet = true) } }) }),
+  invariants: {
+    wrote: (s) => s.writer.at === "done" || !s.isSet,
+    // @ts-expect-error: there is no such step.
+    typo: (s) => s.writer.at === "dnoe",
+  },
+  fairness: { clear: "weak", write: "weak" },
+});
+
+program({
+  ...shared,
+  processes: (process) => ({ writer: process({ once: { write: (s) => void (s.isSet = true) } }) }),
+  actions: {
+    clear: { guard: (s) => s.writer.at === "done", effect: (s) => void (s.isSet = false) },
+  },
+});

@@ -3,7 +3,7 @@
 import type { Part, Parts } from "../part.ts";
 import type { Abstract, Obligation } from "../property.ts";
 import type { ActionRole } from "../role.ts";
-import type { Choice, Definition, Param, Step } from "../spec.ts";
+import type { Choice, Definition, EffectArgs, Param, Step } from "../spec.ts";
 import type { DerivedValue } from "../types/derived.ts";
 import type { Domain, OptionalRecord } from "../types/domain.ts";
 import type { MessageParameter } from "../types/network.ts";
@@ -45,7 +45,7 @@ type Identity<X extends StepScope, Name extends string> = [X["id"]] extends [nev
 type GuardContext<X extends StepScope, C> = Readonly<C> &
   Identity<X, "id"> &
   Operations<X, "reads"> & { readonly [K in keyof X["locals"]]: ReadableLocal<X["locals"][K]> };
-type EffectContext<X extends StepScope, C> = Readonly<C> &
+type EffectContext<X extends StepScope, C> = EffectArgs<C> &
   Identity<X, "id"> &
   Operations<X, "reads"> &
   Operations<X, "writes"> & { -readonly [K in keyof X["locals"]]: WritableLocal<X["locals"][K]> };
@@ -205,6 +205,14 @@ export interface ProgramDefinition<S extends Fields, P extends Parts, R, Q> {
 type Named<K extends string, F> = { readonly [N in K]: F };
 type PlainDefinition<S extends Fields, A> = Definition<S, A, never, never, never, never, never, never>;
 
+/** The actions of a program. */
+export interface OrdinaryActions<S extends Fields, P extends Parts, R, A> {
+  /** Infers the processes that stand above the actions. */
+  readonly processes: (process: DeclareProcess<S, P>) => R;
+  /** Ordinary actions, beside the steps of the processes. If they use the variable of a process, write them below `processes`. */
+  readonly actions?: PlainDefinition<NoInfer<ProgramState<S, P, R>>, A>["actions"];
+}
+
 /**
  * The compiler infers the processes only when it meets a property that is a plain function. A helper such as `eventually` that
  * comes before any is typed without them, so there it may read any name. The checker still rejects a name that does not exist.
@@ -239,8 +247,6 @@ export interface ProgramProperties<
   > {
   /** Actions and steps that stop at some point, as in `spec`. Any name fits until the compiler has inferred the processes. */
   readonly finitelyOften?: readonly (keyof NoInfer<A & Generated> | `early ${string}` | (keyof Pending & string))[];
-  /** Ordinary actions, beside the steps of the processes. */
-  readonly actions?: PlainDefinition<S, A>["actions"];
   /** Predicates that must hold in every reachable state. */
   readonly invariants?: Named<I, (state: Read<S> & Pending) => boolean>;
   /** Predicates that must hold for every step. */

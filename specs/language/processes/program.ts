@@ -19,6 +19,7 @@ import { listRivalKinds, trackHolders } from "./part-holders.ts";
 import { type CompiledProcess, compileProcess, isRecord, mapValues, nameActions, validateProcess } from "./process.ts";
 import type { Untyped } from "./process-context.ts";
 import type {
+  OrdinaryActions,
   PendingProcesses,
   Process,
   ProgramActions,
@@ -62,9 +63,13 @@ export const program = <
   const W extends string = never,
   const F extends string = never,
   const L extends string = never,
+  // The processes as `actions` see them. The compiler settles on these at the first action, which may stand above them.
+  // biome-ignore lint/complexity/noBannedTypes: in this public type, `{}` means that there are no processes yet.
+  Earlier extends Record<string, Process> = {},
 >(
   definition: ProgramDefinition<S, P, R, Q> &
     RequireInit<S> &
+    OrdinaryActions<S, P, Earlier, A> &
     ProgramProperties<NoInfer<ProgramState<S, P, R>>, A, ProgramActions<P, R>, I, T, W, F, L, NoInfer<PendingProcesses<R>>>,
 ): Spec<ProgramState<S, P, R>, A & ProgramActions<P, R>, I | T | W | F | L> & MutableSteps<StepBodies<R>> =>
   spec(compileProgram(definition) as never) as never;
