@@ -10,7 +10,7 @@ import type {
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
-import type { Model, ModelAction } from "../model/definition/model.ts";
+import { addOmittedArguments, type Model, type ModelAction } from "../model/definition/model.ts";
 import { formatUnknown } from "../model/schema/format.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
@@ -171,7 +171,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
       );
     const action = this.actions.get(name);
     if (action === undefined) throw createUnknownActionError(this.model, name, location);
-    const args = hint.args ?? {};
+    const args = addOmittedArguments(action, hint.args ?? {});
     if (Object.keys(args).length === action.parameters.length && hasAllArguments(action, args))
       return { action, args };
     const names = action.parameters.map((parameter) => parameter.name);

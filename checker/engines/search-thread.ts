@@ -6,6 +6,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { canCompareWithStamp, compareWithStamp } from "../loader/digest/spec-digest.ts";
 import { loadInstance } from "../loader/instance-locator.ts";
 import { buildModel } from "../model/definition/build-model.ts";
+import { rejectStoppedSteps } from "../model/semantics/stopped-steps.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../search/watchdog.ts";
 import { DEFAULT_TUNING } from "./compiled/kernel/tuning.ts";
 import { runWorkerLoop, SearchWorker } from "./compiled/threads/search-worker.ts";
@@ -39,7 +40,7 @@ const build = async ({
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);
-    return new SearchWorker(skipsAudits ? { ...model, skipsAudits } : model, {
+    return new SearchWorker(skipsAudits ? { ...model, skipsAudits } : rejectStoppedSteps(model), {
       ...DEFAULT_TUNING,
       translation: { createTranslator },
     });

@@ -14,6 +14,7 @@ import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-
 import { buildModel } from "../model/definition/build-model.ts";
 import { hasFaultBound, listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { validateRunning } from "../model/semantics/running-check.ts";
+import { rejectStoppedSteps } from "../model/semantics/stopped-steps.ts";
 import { realClock, yieldToEventLoop } from "../platform/runtime.ts";
 import {
   formatOptionValue,
@@ -152,7 +153,7 @@ const simulateWithCapacity = async (
     validateRunning(declared);
     const sized = addCapacities(instance, capacity);
     const built = sized === instance ? declared : buildModel(sized, options.properties, false);
-    model = { ...built, witnesses: listDeclaredWitnesses(built) };
+    model = { ...rejectStoppedSteps(built), witnesses: listDeclaredWitnesses(built) };
     const { Simulator } = await import("./simulator.ts");
     simulator = new Simulator(model, { ...resolved, bytes: resolved.memory * MEBIBYTE });
   } catch (error) {

@@ -4,6 +4,7 @@ import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
+import { rejectStoppedSteps } from "../model/semantics/stopped-steps.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "./confirm-trace.ts";
 import { isUnfinishable } from "./stuck-trace.ts";
@@ -38,7 +39,9 @@ export const confirmTrace = (trace: Trace, instance: Instance<AnySpec>): ReplayR
   const model = buildTraceModel(trace, instance);
   const evaluator = new PropertyEvaluator(model);
   const run = replaySteps(model, evaluator, trace);
-  const error = confirmEnd(model, evaluator, run, trace);
+  // Only the error may be a step of a stopped process. The saved steps before it are taken as they are.
+  const searched = trace.verdict === "error" ? rejectStoppedSteps(model) : model;
+  const error = confirmEnd(searched, evaluator, run, trace);
   const ending = trace.verdict === "incomplete" ? "" : `: ${error ?? describeEnding(trace, model)}`;
   return { confirmed: true, message: `replayed ${formatActionCount(trace)}${ending}` };
 };

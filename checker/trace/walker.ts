@@ -3,7 +3,12 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { getAudit } from "../model/audit/spec-audit.ts";
-import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
+import {
+  type Arguments,
+  addOmittedArguments,
+  type Model,
+  type ModelAction,
+} from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/property-evaluator.ts";
@@ -217,8 +222,9 @@ export const toNamedStep = ({
 /** Whether a step has these arguments, given either as JSON or as the spec's own values. */
 const hasArguments = (
   { action, args = {} }: Pick<DisabledStep, "action" | "args">,
-  expected: Arguments,
+  given: Arguments,
 ): boolean => {
+  const expected = addOmittedArguments(action, given);
   const json = argumentsToJson(action, args);
   const names = Object.keys(expected);
   return (

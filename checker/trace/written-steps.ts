@@ -6,6 +6,7 @@ import { findPartType } from "../model/audit/shadow-run.ts";
 import { ignoreSpecErrors } from "../model/call-spec.ts";
 import {
   type Arguments,
+  addOmittedArguments,
   getParameterSchema,
   type Model,
   type ModelAction,
@@ -31,10 +32,11 @@ export const fitStep = ({ spec, actions }: Model, step: WrittenStep): WrittenSte
       `${spec.name} has no action "${step.action}"; ${suggestion(step.action, names, "actions")}`,
     );
   }
+  const written = addOmittedArguments(action, step.args);
   const args = Object.fromEntries(
     action.parameters.map(({ name, source }) => [
       name,
-      fitValue(getParameterSchema(source), step.args[name], name),
+      fitValue(getParameterSchema(source), written[name], name),
     ]),
   );
   const unknown = findUnknownField(step.args, args);

@@ -63,6 +63,9 @@ export const IMPLICIT_ACTION: unique symbol = Symbol.for("quorate.implicitAction
 
 export const isImplicitAction = (action: object | undefined): boolean => action !== undefined && IMPLICIT_ACTION in action;
 
+/** The key under which a `crashes` fault keeps its test of whether a process is running. */
+export const IS_RUNNING: unique symbol = Symbol.for("quorate.isRunning") as never;
+
 const PART_EFFECT = Symbol.for("quorate.partEffect");
 
 /** Marks the effect of a step that a part takes by itself. */

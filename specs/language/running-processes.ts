@@ -1,15 +1,17 @@
-// Finds out which process takes a step, for a spec with `running`. running.ts turns the answer into guards.
+// Finds out which process takes a step. running.ts turns the answer into guards for a spec with `running`. Without it, the
+// checker uses the answer to notice a step of a process that `crashes` has stopped.
 //
 // Ids of different kinds are equal numbers at run time, so a value does not show whether it is a node or a client. Its domain
 // does. So `by` is called once with domains in place of values: `({ m }) => m.to` then returns the domain of the receivers.
 
+import { IS_RUNNING } from "./process-metadata.ts";
 import { SpecError } from "./spec-error.ts";
 import { listMessageTypes } from "./types/network.ts";
 
 // The prover interprets this file, with domains of any size. So only the values of a `oneOf` are ever listed.
 type Untyped = any;
 
-/** A map of processes that `running` has a test for. */
+/** A map of processes that `running` or `crashes` has a test for. */
 export interface Processes {
   readonly variable: string;
   readonly keys: Untyped;
@@ -24,7 +26,13 @@ export interface Actor {
   readonly getId: (args: Untyped) => PropertyKey;
   /** Whether the id may also name something else, as in a network between `oneOf("client", "a", "b")`. */
   readonly mayBeOther: boolean;
+  /** What shows that this process acts: the action's `by`, the message that it receives, or its only such parameter. */
+  readonly source?: "by" | "receiver" | "parameter";
+  /** The id as a guard would write it, such as `m.to`, if that is known. */
+  readonly expression?: string | undefined;
 }
+
+type Naming = Pick<Actor, "getId" | "source" | "expression">;
 
 /** How many values of a domain are processes of one map. */
 type Overlap = "all" | "some" | "none" | "unclear";
@@ -41,7 +49,7 @@ export const listProcesses = ({ name, state, running }: Untyped): readonly Proce
     return { variable, keys: state[variable].keys, isRunning, state };
   });
   for (const one of all) {
-    const twin = all.find((other) => other !== one && ["all", "some"].includes(findOverlap(one, other.keys)));
+    const twin = all.find((other) => other !== one && overlaps(one, other.keys));
     if (twin !== undefined)
       throw new SpecError(
         `${name}.running: ${one.variable} and ${twin.variable} have the same keys, so it is unclear which of them a step needs. Keep one test, or give each kind of process its own ids.`,
@@ -49,6 +57,15 @@ export const listProcesses = ({ name, state, running }: Untyped): readonly Proce
   }
   return all;
 };
+
+/** Lists the maps that a `crashes` fault acts on, each with the test of its first such fault. */
+export const listCrashingProcesses = ({ state, actions }: Untyped): readonly Processes[] =>
+  Object.entries<Untyped>(state).flatMap(([variable, type]) => {
+    const crash = Object.values<Untyped>(actions).find((one) => one.upon === type && one[IS_RUNNING] && one.when !== false);
+    return crash === undefined || type.values?.kind !== "record"
+      ? []
+      : [{ variable, keys: type.keys, isRunning: crash[IS_RUNNING], state }];
+  });
 
 const listMapKeys = (state: Untyped): Untyped[] =>
   Object.values<Untyped>(state).flatMap((type) => (type?.kind === "map" ? [type.keys] : []));
@@ -86,6 +103,10 @@ export const findOverlap = (processes: Processes, domain: Untyped): Overlap => {
   }
 };
 
+/** Whether some values of a domain are surely processes of this map. */
+export const overlaps = (processes: Processes, domain: Untyped): boolean =>
+  ["all", "some"].includes(findOverlap(processes, domain));
+
 /** Like `findOverlap`, but `by` may also return one fixed process: `by: () => keeper`. */
 const findActorOverlap = (processes: Processes, found: Untyped, all: readonly Processes[]): Overlap => {
   const kinds = [...listMapKeys(processes.state), ...listReceivers(processes.state)];
@@ -116,7 +137,7 @@ const mayBeProcess = (processes: Processes, domain: Untyped): boolean => {
   if (domain?.kind === "record") return Object.values(domain.fields).some((field) => mayBeProcess(processes, field));
   const isNumber = Array.isArray(domain) ? domain.every((one) => typeof one === "number") : domain?.kind === "range";
   if (isNumber) return processes.keys.kind === "range" && findOverlap(processes, domain) !== "none";
-  return ["all", "some"].includes(findOverlap(processes, domain));
+  return overlaps(processes, domain);
 };
 
 /** Whether a parameter is of a kind that sends messages. It may act, even if `running` has no test for it. */
@@ -125,37 +146,100 @@ const isSender = (state: Untyped, domain: Untyped): boolean =>
     (type) => type?.kind === "network" && Object.values<Untyped>(type.shapes).some(({ from }) => from === domain),
   );
 
-/** Returns the `by` that an action stands for, or undefined if it is a step of the environment that names no process. */
-const inferBy = (location: string, action: Untyped, all: readonly Processes[]): Actor["getId"] | undefined => {
-  const messages = listMessageParameters(action);
-  const candidates = Object.keys(action.params ?? {}).filter((name) =>
-    all.some((processes) => mayBeProcess(processes, getDomain(action.params[name]))),
+const nameParameter = (name: string): Naming => ({ getId: (args) => args[name], source: "parameter", expression: name });
+
+const nameReceiver = (name: string): Naming => ({
+  getId: (args) => args[name].to,
+  source: "receiver",
+  expression: `${name}.to`,
+});
+
+/** In `sentMessages`, `to` is a field like any other, so those messages have no receiver. */
+const listReceivedParameters = (action: Untyped): [string, Untyped][] =>
+  listMessageParameters(action).filter(([, message]) => message.network.discipline !== "sent");
+
+/** Lists the parameters that could be a process of these maps. */
+const listCandidates = ({ params = {} }: Untyped, all: readonly Processes[]): string[] =>
+  Object.keys(params).filter((name) => all.some((processes) => mayBeProcess(processes, getDomain(params[name]))));
+
+/** Lists the parameters that could take the step, including processes that never stop. */
+const listPossibleActors = (action: Untyped, all: readonly Processes[]): string[] =>
+  Object.keys(action.params ?? {}).filter(
+    (name) => listCandidates(action, all).includes(name) || isSender(all[0].state, getDomain(action.params[name])),
   );
-  const isEnvironment = action.environment === true || action.clock === true;
-  if (candidates.length + messages.length === 0 && isEnvironment) return undefined;
-  // In `sentMessages`, `to` is a field like any other. A step of the environment may take a message without receiving it.
-  if (candidates.length === 0 && messages.length === 1 && messages[0][1].network.discipline !== "sent" && !isEnvironment) {
-    const [[name]] = messages;
-    return (args) => args[name].to;
-  }
-  const isRecord = (name: string) => getDomain(action.params[name]).kind === "record";
-  const offered = Object.keys(action.params ?? {}).filter(
-    (name) => candidates.includes(name) || isSender(all[0].state, getDomain(action.params[name])),
-  );
-  const choices = [
-    ...offered.map((name) => (isRecord(name) ? `by: ({ ${name} }) => ${name}.theProcess` : `by: "${name}"`)),
-    ...messages.map(([name]) => `by: ({ ${name} }) => ${name}.to`),
-  ];
-  const condition = choices.length > 1 ? "whichever takes the step" : "if that process takes the step";
-  throw new SpecError(
+
+const isOfEnvironment = ({ environment, clock }: Untyped): boolean => environment === true || clock === true;
+
+/** Returns the `by` that an action stands for, if only one process can be meant. */
+const inferBy = (action: Untyped, all: readonly Processes[]): Naming | undefined => {
+  const messages = listReceivedParameters(action);
+  // A step of the environment may take a message without receiving it.
+  if (listCandidates(action, all).length === 0)
+    return messages.length === 1 && !isOfEnvironment(action) ? nameReceiver(messages[0][0]) : undefined;
+  // It may also name a process that it only befalls, as a partition does.
+  const isOwn = !isOfEnvironment(action) || ["timeout", "request"].includes(action.role) || action.evenIfDown === false;
+  const [name, ...others] = listPossibleActors(action, all);
+  const isOnlyProcess =
+    others.length + messages.length === 0 && all.some((one) => overlaps(one, getDomain(action.params[name])));
+  return isOwn && isOnlyProcess ? nameParameter(name) : undefined;
+};
+
+/**
+ * A lost disk and a false suspicion look alike, although only the first can befall a process that is down. More faults can hide
+ * no bug, so both may, unless the action has `evenIfDown: false`.
+ */
+export const needsNoProcess = ({ when, evenIfDown, role, upon }: Untyped): boolean =>
+  when === false ||
+  evenIfDown === true ||
+  upon !== undefined ||
+  role === "recovery" ||
+  (role === "fault" && evenIfDown !== false);
+
+/** Whether the author has yet to say which process takes the step. */
+export const lacksBy = (action: Untyped, all: readonly Processes[]): boolean => {
+  if (needsNoProcess(action) || action.by !== undefined || inferBy(action, all) !== undefined) return false;
+  return !isOfEnvironment(action) || listCandidates(action, all).length + listMessageParameters(action).length > 0;
+};
+
+/** Creates the one error for all of the named actions, each with the `by` that it could have. */
+export const createMissingByError = (
+  { name, actions }: Untyped,
+  names: readonly string[],
+  all: readonly Processes[],
+): Error => {
+  const lines = names.map((key) => {
+    const { params } = actions[key];
+    const choices = [
+      ...listPossibleActors(actions[key], all).map((one) =>
+        getDomain(params[one]).kind === "record" ? `by: ({ ${one} }) => ${one}.theProcess` : `by: "${one}"`,
+      ),
+      ...listMessageParameters(actions[key]).map(([one]) => `by: ({ ${one} }) => ${one}.to`),
+    ];
+    return `${key}: ${choices.join(" or ") || "by: () => theProcess"}`;
+  });
+  return new SpecError(
     [
-      `${location}: running needs to know which process takes this step, but it has no by. Add one of these to the action:`,
-      `${choices.join(" or ") || "by: () => theProcess"}, ${condition}. A step that sends a message is taken by the sender`,
-      'role: "recovery", if the step starts a process again',
-      "evenIfDown: true, if no process of running takes it, as with a client's step or a partition",
+      `${name}.running needs to know who takes each step. A step that sends a message is the sender's. Add to these actions:`,
+      ...lines,
+      "or evenIfDown: true, if no process of running takes the step, as with a client's step or a partition",
+      'or role: "recovery", if the step starts a process again',
     ].join("\n  "),
   );
 };
+
+/** Lists the processes that the arguments of a step name, as a parameter or as the receiver of a message. */
+export const listNamedProcesses = (action: Untyped, all: readonly Processes[]): Actor[] =>
+  all.flatMap((processes) => {
+    const parameters = Object.keys(action.params ?? {}).filter((name) => overlaps(processes, getDomain(action.params[name])));
+    // Only a name can be told from the id of another kind of receiver.
+    const receivers = listReceivedParameters(action).filter(([, message]) =>
+      listReceivedTypes(message).every(
+        (type) => processes.keys.kind === "oneOf" || findOverlap(processes, message.network.shapes[type].to) === "all",
+      ),
+    );
+    const namings = [...parameters.map(nameParameter), ...receivers.map(([name]) => nameReceiver(name))];
+    return namings.map((naming) => ({ ...naming, processes, mayBeOther: true }));
+  });
 
 /** Returns what `by` gives for domains in place of values, once for each type of message that the action can receive. */
 const probeBy = (location: string, action: Untyped, getId: Actor["getId"]): unknown[] => {
@@ -175,26 +259,26 @@ const probeBy = (location: string, action: Untyped, getId: Actor["getId"]): unkn
   }
 };
 
-/** Returns undefined for a step that needs no running process. */
+const readBy = (location: string, { by, params = {} }: Untyped): Naming => {
+  if (typeof by === "function") return { getId: by, source: "by" };
+  const names = Object.keys(params);
+  if (names.includes(by)) return { ...nameParameter(by), source: "by" };
+  throw new SpecError(`${location}: by: unknown parameter "${String(by)}"; the parameters are ${names.join(", ") || "none"}.`);
+};
+
+/** Returns undefined for a step that needs no running process, and for one that `lacksBy`. */
 export const findActor = (location: string, action: Untyped, all: readonly Processes[]): Actor | undefined => {
-  if (action.when === false || action.evenIfDown === true || action.role === "recovery" || action.upon !== undefined)
-    return undefined;
-  const { by = inferBy(location, action, all) } = action;
-  if (by === undefined) return undefined;
-  const names = Object.keys(action.params ?? {});
-  if (typeof by !== "function" && !names.includes(by))
-    throw new SpecError(
-      `${location}: by: unknown parameter "${String(by)}"; the parameters are ${names.join(", ") || "none"}.`,
-    );
-  const getId: Actor["getId"] = typeof by === "function" ? by : (args) => args[by];
-  const found = probeBy(location, action, getId);
+  if (needsNoProcess(action)) return undefined;
+  const naming = action.by === undefined ? inferBy(action, all) : readBy(location, action);
+  if (naming === undefined) return undefined;
+  const found = probeBy(location, action, naming.getId);
   const actors = all.flatMap((processes) => {
-    const overlaps = found.map((one) => findActorOverlap(processes, one, all));
-    if (overlaps.every((overlap) => overlap === "none")) return [];
-    const mayBeOther = overlaps.some((overlap) => overlap !== "all");
+    const answers = found.map((one) => findActorOverlap(processes, one, all));
+    if (answers.every((overlap) => overlap === "none")) return [];
+    const mayBeOther = answers.some((overlap) => overlap !== "all");
     // Names can be told apart while the spec runs, but numbers cannot.
-    const isClear = !mayBeOther || (processes.keys.kind === "oneOf" && !overlaps.includes("unclear"));
-    return [{ processes, getId, mayBeOther, isClear }];
+    const isClear = !mayBeOther || (processes.keys.kind === "oneOf" && !answers.includes("unclear"));
+    return [{ ...naming, processes, mayBeOther, isClear }];
   });
   if (actors.length <= 1 && actors.every(({ isClear }) => isClear)) return actors[0];
   const variables = actors.map(({ processes }) => processes.variable).join(" or ");
@@ -204,5 +288,8 @@ export const findActor = (location: string, action: Untyped, all: readonly Proce
 };
 
 /** Whether the process with this id is down. Something that is no process of the map never is. */
-export const isDown = ({ processes, mayBeOther }: Omit<Actor, "getId">, s: Untyped, id: PropertyKey): boolean =>
-  (!mayBeOther || processes.keys.values.includes(id)) && !processes.isRunning(s[processes.variable][id]);
+export const isDown = (
+  { processes, mayBeOther }: Pick<Actor, "processes" | "mayBeOther">,
+  s: Untyped,
+  id: PropertyKey,
+): boolean => (!mayBeOther || processes.keys.values.includes(id)) && !processes.isRunning(s[processes.variable][id]);

@@ -5,9 +5,11 @@
 
 import { describeGuard, IMPLICIT_ACTION, markGeneratedFairness, markPartEffect, UNNAMED_GUARD } from "./process-metadata.ts";
 import {
+  createMissingByError,
   findActor,
   findOverlap,
   isDown,
+  lacksBy,
   listMessageParameters,
   listProcesses,
   listReceivedTypes,
@@ -52,11 +54,17 @@ export const getWrittenActions = ({ actions, running }: Untyped): Untyped =>
     ? actions
     : Object.fromEntries(Object.entries(removeGenerated(actions)).map(([name, action]) => [name, removeCondition(action)]));
 
-const addCondition = (location: string, action: Untyped, all: readonly Processes[]): Untyped => {
+const addCondition = (location: string, action: Untyped, all: readonly Processes[], askForBy: () => never): Untyped => {
   // The checker reports a malformed action or guard.
   if (typeof action !== "object" || action === null) return action;
   const written = typeof action.guard === "function" ? { [UNNAMED_GUARD]: action.guard } : (action.guard ?? {});
-  const actor = typeof written === "object" ? findActor(location, action, all) : undefined;
+  if (typeof written !== "object") return action;
+  // Only a run shows whether an inferred `by` is right. So a check asks for all in one error, and any other use fails here.
+  if (lacksBy(action, all)) {
+    const condition = Object.assign(() => askForBy(), { [GENERATED]: true });
+    return { ...action, guard: { [nameRunningCondition(all[0].variable)]: condition, ...written } };
+  }
+  const actor = findActor(location, action, all);
   if (actor === undefined) return action;
   const name = nameRunningCondition(actor.processes.variable);
   if (name in written) throw new SpecError(`${location}: running adds the condition ${name}. Rename your own.`);
@@ -105,8 +113,12 @@ export const compileRunning = (spec: Untyped): object => {
   if (running === undefined || typeof spec.actions !== "object") return {};
   const all = listProcesses(spec);
   const written = getWrittenActions(spec);
+  const askForBy = (): never => {
+    const names = Object.keys(written).filter((key) => lacksBy(written[key], all));
+    throw createMissingByError(spec, names, all);
+  };
   const actions = Object.fromEntries(
-    Object.keys(written).map((key) => [key, addCondition(`${name}.${key}`, written[key], all)]),
+    Object.keys(written).map((key) => [key, addCondition(`${name}.${key}`, written[key], all, askForBy)]),
   );
   const fair = removeGenerated(fairness ?? {});
   for (const [variable, network] of Object.entries<Untyped>(state)) {

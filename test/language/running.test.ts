@@ -81,6 +81,21 @@ describe("a node that is down", () => {
     expect(await check(majority)).toMatchObject({ verdict: "verified", states: 159 });
   });
 
+  test.for([
+    [{}, "violated"],
+    [{ evenIfDown: false }, "verified"],
+  ] as const)("can lose its disk, so with %j the design is %s", async ([members, verdict]) => {
+    const effect = (s: Untyped, { n }: Untyped) => void (s.node[n].count = s.node[n].up ? 0 : 1);
+    const loseDisk = { role: "fault", params: { n: Node }, by: "n", effect, ...members } as const;
+    const invariants = { kept: (s: Untyped) => Node.every((n) => s.node[n].count === 0) };
+    const design = spec({ ...nodesWith({ loseDisk }), invariants } as Untyped);
+    const result = await check(toInstance(design));
+    expect(result.verdict).toBe(verdict);
+    expect(resultText(result).includes("add evenIfDown: false to loseDisk")).toBe(
+      verdict === "violated",
+    );
+  });
+
   test("stays silent in a mutant that replaces a whole guard", async () => {
     const careless = mutant(majority, "the leader waits for all", {
       actions: {
@@ -126,6 +141,12 @@ describe("the process of a step", () => {
 
   test.for<[string, object]>([
     ["its by", { params: { n: Node }, by: "n" }],
+    ["its only parameter that is a node", { params: { key: ids("key", 2), n: Node } }],
+    ["the node whose timer fires", { params: { n: Node }, environment: true, role: "timeout" }],
+    [
+      "the node of a fault that needs it",
+      { params: { n: Node }, role: "fault", evenIfDown: false },
+    ],
     ["a parameter with from", { params: { n: { of: Node, from: () => [] } }, by: "n" }],
     ["a field of a record", { params: { r: record({ n: Node }) }, by: ({ r }: Untyped) => r.n }],
     ["the receiver of its message", { params: { m: network.any("Ask") } }],
@@ -142,6 +163,7 @@ describe("the process of a step", () => {
     ["a client that receives", { params: { m: network.any("Reply") } }],
     ["a name, since the nodes have ids", { by: () => "coordinator" }],
     ["a recovery", { params: { n: Node }, by: "n", role: "recovery" }],
+    ["a fault", { params: { n: Node }, by: "n", role: "fault" }],
     ["a step with evenIfDown", { params: { n: Node }, evenIfDown: true }],
     ["the environment, if it names no node", { environment: true, params: { c: Client } }],
   ])("need not be running for %s", ([, action]) => {
@@ -149,12 +171,53 @@ describe("the process of a step", () => {
   });
 
   test.for<[object, string]>([
-    [{ params: { n: Node } }, 'by: "n"'],
-    [{ params: { n: Node }, environment: true }, "evenIfDown: true"],
+    [{ params: { n: Node }, environment: true }, 'by: "n"'],
     [{ params: { n: Node, m: network.any("Ask") } }, 'by: "n" or by: ({ m }) => m.to'],
-    [{ params: { c: Client, to: Node } }, 'by: "c" or by: "to", whichever takes the step'],
-    [{ params: { key: ids("key", 2), n: Node } }, '\n  by: "n", if that process takes the step'],
+    [{ params: { c: Client, to: Node } }, 'by: "c" or by: "to"'],
+    [{ params: { key: ids("key", 2), a: Node, b: Node } }, 'by: "a" or by: "b"'],
     [{}, "by: () => theProcess"],
+  ])("is asked for if several can be meant, case %#", async ([action, advice]) => {
+    const { verdict, message } = await check(toInstance(withNetwork(action)));
+    expect(verdict).toBe("error");
+    expect(message).toContain(`\n  step: ${advice}\n  or evenIfDown: true`);
+  });
+
+  test("is asked for in one error, also where a run shows that the only node may not act", async () => {
+    const params = { n: Node };
+    const actions: AnySpec["actions"] = {
+      own: { params, effect: (s: Untyped, { n }: Untyped) => void (s.node[n].count = 1) },
+      assign: { params, effect: (s: Untyped) => void (s.isAssigned = true) },
+      pair: { params: { a: Node, b: Node }, effect: doNothing },
+      request: {
+        params,
+        guard: (s: Untyped) => s.network.size === 0,
+        effect: (s: Untyped, { n }: Untyped) =>
+          s.network.send({ type: "Ask", from: Client.values[0], to: n }),
+      },
+    };
+    const state = { network, isAssigned: boolean };
+    const design = nodesWith(actions, state, { network: [], isAssigned: false });
+    const { message } = await check(toInstance(design));
+    expect(message?.match(/\w+(?=: by)/g)).toEqual(["assign", "pair", "request"]);
+  });
+
+  test("is inferred for a node whose state is spread over several maps", async () => {
+    const design = spec({
+      name: "spread",
+      state: { up: mapOf(Node, boolean), stored: mapOf(Node, boolean) },
+      init: { up: (n) => n === Node.values[0], stored: false },
+      running: { up: (isUp) => isUp },
+      actions: { store: { params: { n: Node }, effect: (s, { n }) => void (s.stored[n] = true) } },
+    });
+    expect(await check(toInstance(design))).toMatchObject({ verdict: "verified", states: 2 });
+  });
+
+  test("is asked for outside a check too", () => {
+    const design = nodesWith({ pair: { params: { a: Node, b: Node }, effect: doNothing } });
+    expect(() => tours(toInstance(design))).toThrow('pair: by: "a" or by: "b"');
+  });
+
+  test.for<[object, string]>([
     [{ params: { m: network.any() } }, "one action for each kind of process"],
     [{ params: { k: range(0, 1) }, by: "k" }, "cannot tell whether a process of node"],
     [{ by: () => Node.values[0] }, "cannot tell whether a process of node"],
@@ -182,10 +245,11 @@ describe("the process of a step", () => {
     },
   );
 
-  test("is not inferred from a message of sentMessages", () => {
+  test("is not inferred from a message of sentMessages", async () => {
     const sent = sentMessages({ Ask: { to: Node } });
     const step = { params: { m: sent.any("Ask") }, effect: doNothing };
-    expect(() => nodesWith({ step }, { sent }, { sent: [] })).toThrow("which process takes");
+    const { message } = await check(toInstance(nodesWith({ step }, { sent }, { sent: [] })));
+    expect(message).toContain("step: by: ({ m }) => m.to");
   });
 
   test("may be a name that is no key of the map, which is then never down", async () => {
@@ -255,7 +319,7 @@ describe("a restart without its role", () => {
     ["tests that the node is down", { guard: (s: Untyped, { n }: Untyped) => !s.node[n].up }],
     ["has no guard", {}],
     ["has a guard that short runs do not meet", { guard: () => false }],
-    ["is a step of the environment", { environment: true, role: "fault" }],
+    ["is a step of the environment", { environment: true }],
   ])("is an error if it %s", async ([, members]) => {
     const result = await check(toInstance(nodesWith({ restart: { ...restart, ...members } })));
     expect(result.verdict).toBe("error");
@@ -330,11 +394,10 @@ describe("running", () => {
     const client = mapOf(Client, record({ up: boolean }));
     const quit = crashes(client, (one) => one.up, { up: false });
     const checkWith = (actions: object) =>
-      checkQuickly(
-        toInstance(nodesWith({ quit, ...actions }, { client }, { client: { up: true } })),
-      );
-    const ask = { params: { c: Client }, by: "c", effect: doNothing };
-    expect((await checkWith({ ask })).message).toContain("running has no test for client");
+      check(toInstance(nodesWith({ quit, ...actions }, { client }, { client: { up: true } })));
+    const effect = (s: Untyped) => void (s.node[0].count = 1);
+    const ask = { params: { c: Client }, by: "c", effect };
+    expect((await checkWith({ ask })).message).toContain("client: (one) => one.up, to running");
     expect((await checkWith({})).verdict).toBe("verified");
   });
 

@@ -17,6 +17,7 @@ import {
 import { readModuleSources } from "../../loader/source-text.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { rejectStoppedSteps } from "../../model/semantics/stopped-steps.ts";
 import type { CheckOptions } from "../../result.ts";
 import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import { computeFingerprint } from "../compiled/state/fingerprint.ts";
@@ -87,7 +88,7 @@ export const loadPlannedModel = async ({
     throw new Error(
       `this worker's spec differs from the coordinator's: ${difference}. Give every machine the same packages and environment variables.`,
     );
-  return model;
+  return rejectStoppedSteps(model);
 };
 
 /** Uses V8's serialization, because JSON would change constants such as Infinity. */

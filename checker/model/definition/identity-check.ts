@@ -31,8 +31,9 @@ export const addIdentityChecks = (model: Model, rivals: RivalObjects | undefined
     holds: check(predicate.holds),
   });
 
-  const checkParameter = ({ name, source }: Parameter): Parameter => {
-    if (source.kind !== "from") return { name, source };
+  const checkParameter = (parameter: Parameter): Parameter => {
+    const { name, source } = parameter;
+    if (source.kind !== "from") return parameter;
     const from = check(source.from, (values) => JSON.stringify([...values]));
     return { name, source: { ...source, from } };
   };

@@ -92,9 +92,9 @@ const mapSources = (
 ): ModelAction[] =>
   actions.map((action) => ({
     ...action,
-    parameters: action.parameters.map(({ name, source }) => ({
-      name,
-      source: map(source, `parameter ${name} of ${action.name}`),
+    parameters: action.parameters.map(({ source, ...parameter }) => ({
+      ...parameter,
+      source: map(source, `parameter ${parameter.name} of ${action.name}`),
     })),
   }));
 

@@ -4,19 +4,25 @@
 // never start anything, and every bug that needs a restart would be verified. The same goes for a
 // step whose guard asks for `!s.node[n].up`, such as replaying a log. To find such actions, a few
 // runs collect states in which a process is down, and each action is tried there.
+//
+// Those runs also test each `by` that was inferred from a parameter. `assign: { params: { n: Node } }`
+// may be a coordinator's step, and `running` would then hide that it gives work to a dead node.
+import { equal } from "../../../specs/language/equal.ts";
 import { isImplicitAction } from "../../../specs/language/process-metadata.ts";
 import { isRunningCondition } from "../../../specs/language/running.ts";
 import {
   type Actor,
+  createMissingByError,
   findActor,
-  findOverlap,
   isDown,
+  lacksBy,
   listProcesses,
   type Processes,
 } from "../../../specs/language/running-processes.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { ignoreSpecErrors, tryPredicate } from "../call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
+import { EffectWatch } from "../effects/effect-watch.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
@@ -38,20 +44,38 @@ const TIMEOUT_MS = 10_000;
 /** Generated mutants and proofs check one spec many times, and the runs are costly. */
 const checkedSpecs = new WeakSet<object>();
 
-/** @throws SpecError if `running` misses an action or a map, tests the wrong process, or disables a step of one that is down. */
+/** @throws SpecError if `running` misses an action, tests the wrong process, or disables a step of one that is down. */
 export const validateRunning = (model: Model): void => {
   const { spec } = model;
   if (spec.running === undefined || checkedSpecs.has(spec)) return;
   const all = listProcesses(spec);
   const actors = findActors(model, all);
-  rejectUnlistedCrashes(model, all);
+  const unclear = model.actions.filter(({ name }) => lacksBy(spec.actions[name], all));
+  const askForBy = (doubtful: readonly ModelAction[]): void => {
+    const names = model.actions
+      .filter((action) => unclear.includes(action) || doubtful.includes(action))
+      .map(({ name }) => name);
+    if (names.length > 0) throw createMissingByError(spec, names, all);
+  };
   tryWithTimeout(() => {
-    const samples = [...sampleRuns(model)];
+    const actions = model.actions.map((one) =>
+      unclear.includes(one) ? asWritten(model, one) : one,
+    );
+    const samples = [...sampleRuns({ ...model, actions })];
+    askForBy([...actors].flatMap((one) => (isOfAnother(model, ...one, samples) ? [one[0]] : [])));
     rejectDisabledSteps(model, actors, samples);
     rejectWrongActors(model, all, samples);
   }, TIMEOUT_MS);
+  // The runs may have been cut short by the timeout.
+  askForBy([]);
   checkedSpecs.add(spec);
 };
+
+/** Returns the action without the condition that `running` has added. */
+const asWritten = ({ spec }: Model, action: ModelAction): ModelAction => ({
+  ...action,
+  conditions: action.conditions.filter(({ name }) => !isRunningCondition(spec, name)),
+});
 
 /** Leaves out the actions whose author has confirmed that they need a running process. */
 const findActors = ({ spec, actions }: Model, all: readonly Processes[]) => {
@@ -68,23 +92,6 @@ const findActors = ({ spec, actions }: Model, all: readonly Processes[]) => {
     if (declared.evenIfDown !== false) actors.set(action, actor);
   }
   return actors;
-};
-
-/** A reader of `running` expects that no process acts after its crash. */
-const rejectUnlistedCrashes = ({ spec, actions }: Model, all: readonly Processes[]): void => {
-  for (const { name, upon: variable } of actions) {
-    if (variable === undefined || (spec.actions[name] as Untyped).fault !== "crashes") continue;
-    const { keys } = spec.state[variable];
-    if (all.some((listed) => ["all", "some"].includes(findOverlap(listed, keys)))) continue;
-    const unlisted = { variable, keys, state: spec.state, isRunning: () => true };
-    const step = actions.find((one) =>
-      ignoreSpecErrors(() => findActor(one.name, spec.actions[one.name], [unlisted])),
-    );
-    if (step !== undefined)
-      throw new SpecError(
-        `${spec.name}.running has no test for ${variable}, so a process that ${name} has stopped would still take ${step.name}. Add ${variable} to running, with the test that you gave to crashes.`,
-      );
-  }
 };
 
 /** A state of a random run, with the choices of arguments for each action. */
@@ -137,6 +144,53 @@ const isEnabled = (model: Model, action: ModelAction, state: PlainState, args: A
 const isStopped = (actor: Actor, state: PlainState, args: Arguments): boolean =>
   tryPredicate(() => isDown(actor, state, actor.getId(args))) === true;
 
+/**
+ * Whether `running` disables steps of an action whose `by` was inferred from a parameter, although none of
+ * them sends in the name of that process, or changes its record without sending for another.
+ */
+const isOfAnother = (
+  model: Model,
+  action: ModelAction,
+  actor: Actor,
+  samples: readonly Sample[],
+): boolean => {
+  if (actor.source !== "parameter") return false;
+  const written = asWritten(model, action);
+  const disabled = samples.flatMap(({ state, choices }) =>
+    (choices.find(([one]) => one === action)?.[1] ?? [])
+      .filter((args) => isStopped(actor, state, args) && isEnabled(model, written, state, args))
+      .map((args) => ({ state, args })),
+  );
+  const { processes } = actor;
+  let hasActed = false;
+  for (const { state, args } of disabled.slice(0, MAX_TRIES)) {
+    const id = actor.getId(args);
+    let watch!: EffectWatch;
+    let hasChangedAny = false;
+    const effect = (draft: Untyped): void => {
+      watch = new EffectWatch(draft, [{ processes, id }], true);
+      action.effect(watch.view, args);
+      hasChangedAny = watch.hasActed;
+    };
+    const after = ignoreSpecErrors(() => applyAction(model, { ...action, effect }, state, args));
+    if (after === undefined) continue;
+    const hasChanged = (name: string) =>
+      !equal((state as Untyped)[name][id], (after as Untyped)[name][id]);
+    const isOwn =
+      watch.hasSentAs({ processes, id }) ||
+      (!watch.hasSentAsOther({ processes, id }) && listOwnMaps(processes).some(hasChanged));
+    if (isOwn) return false;
+    hasActed ||= hasChangedAny;
+  }
+  return hasActed;
+};
+
+/** A process without a record, as in `up: mapOf(Node, boolean)`, has its state in several maps. */
+const listOwnMaps = ({ variable, keys, state }: Processes): string[] =>
+  state[variable].values.kind === "record"
+    ? [variable]
+    : Object.keys(state).filter((name) => state[name].kind === "map" && state[name].keys === keys);
+
 const rejectWrongActors = (
   model: Model,
   all: readonly Processes[],
@@ -176,10 +230,7 @@ const rejectDisabledSteps = (
       const stopped = actor ? offered.filter((args) => isStopped(actor, state, args)) : [];
       if (actor === undefined || stopped.length === 0 || count === MAX_TRIES) continue;
       tries.set(action, count + 1);
-      const conditions = action.conditions.filter(
-        (one) => !isRunningCondition(model.spec, one.name),
-      );
-      const written = { ...action, conditions };
+      const written = asWritten(model, action);
       const allowed = stopped.filter((args) => isEnabled(model, written, state, args));
       const candidates = allowed.length > 0 ? allowed : stopped;
       const step = { action: written, actor, state, args: candidates[count % candidates.length] };

@@ -7,9 +7,9 @@
 import { isImplicitAction } from "../../../specs/language/process-metadata.ts";
 import {
   findActor,
-  findOverlap,
   getDomain,
   listMessageParameters,
+  overlaps,
   type Processes,
 } from "../../../specs/language/running-processes.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -73,7 +73,7 @@ const getParameter = (declared: Untyped, { args }: SampledStep, name: string): E
 });
 
 const hasOverlap = (processes: Pick<Processes, "keys" | "state">, domain: Untyped): boolean =>
-  ["all", "some"].includes(findOverlap(processes as Processes, domain));
+  overlaps(processes as Processes, domain);
 
 const isSameProcess = (state: object, one: Endpoint, other: Endpoint): boolean =>
   one.id === other.id && hasOverlap({ keys: one.domain, state }, other.domain);

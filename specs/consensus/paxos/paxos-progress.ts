@@ -89,6 +89,7 @@ export const paxosProgress = ({ nodes, proposers, faultyBallots }: PaxosProgress
       stop: {
         role: "fault",
         environment: true,
+        evenIfDown: false,
         params: { acc: Acceptor },
         by: "acc",
         guard: { majorityStays: (s) => 2 * (Acceptor.count((acc) => s.acceptor[acc].up) - 1) > nodes },

@@ -84,6 +84,7 @@ export const raftProgress = ({ servers, faultyTerms, stops }: RaftProgress) => {
       suspect: {
         role: "fault",
         environment: true,
+        evenIfDown: false,
         params: { i: Server },
         by: "i",
         guard: (s, { i }) => s.server[i].role !== "leader",

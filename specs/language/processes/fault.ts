@@ -3,7 +3,7 @@
 import { equal } from "../equal.ts";
 import { replaceMapLiterals } from "../map-literal.ts";
 import { suggestion } from "../nearest.ts";
-import { describeGuard } from "../process-metadata.ts";
+import { describeGuard, IS_RUNNING } from "../process-metadata.ts";
 import { SpecError } from "../spec-error.ts";
 import type { Domain } from "../types/domain.ts";
 import type { InFlightMessages, MessageParameter, Network } from "../types/network.ts";
@@ -68,8 +68,13 @@ export const loses = <M>(network: InFlight<M>): Fault<{ message: M }> => ({
   effect: (flight: InFlightMessages<M>, { message }) => void flight.consume(message),
 });
 
-/** Marks a `duplicates` fault of an `ordered` network that has not chosen where its copy goes. */
-export const ASSUMES_RESEND: unique symbol = Symbol.for("quorate.assumesResend") as never;
+const TRIES_BOTH_PLACES = Symbol.for("quorate.triesBothPlaces");
+
+/**
+ * Whether this is a `duplicates` of an `ordered` network that leaves open where its copy goes. The checker then adds the parameter
+ * `inPlace`. It is not among the fault's `params`, because an author may replace those to narrow the messages.
+ */
+export const triesBothPlaces = (action: object): boolean => Reflect.get(action, TRIES_BOTH_PLACES) === true;
 
 /**
  * Puts a copy before the first message of a queue, by sending the whole queue again behind it. Ids of different kinds are equal
@@ -82,13 +87,19 @@ export const duplicateInPlace = (flight: InFlightMessages<any>, { message }: { m
   for (const waiting of queued) flight.send(waiting);
 };
 
+export const duplicateAnywhere = (flight: InFlightMessages<any>, args: { message: any; inPlace?: boolean }): undefined =>
+  args.inPlace ? duplicateInPlace(flight, args) : void flight.send(args.message);
+
 /**
  * A fault in which the network duplicates a message, up to `copies` in flight: `repeat: duplicates(network, { copies: 2 })`.
  *
  * On an `ordered` network, `inPlace: true` turns the queue A, B into A, A, B, as when a link or a broker delivers again.
- * `inPlace: false` turns it into A, B, A, as when the sender resends. That is the default, which a result names as an assumption.
+ * `inPlace: false` turns it into A, B, A, as when the sender resends. By default both can happen.
  */
-export const duplicates = <M>(network: InFlight<M>, limits: { copies: number; inPlace?: boolean }): Fault<{ message: M }> => {
+export const duplicates = <M>(
+  network: InFlight<M>,
+  limits: { copies: number; inPlace?: boolean },
+): Fault<{ message: M; inPlace?: boolean }> => {
   const copies = limits?.copies;
   if (!Number.isInteger(copies) || copies < 1)
     throw new SpecError(`duplicates: expected copies to be a whole number of at least 1, got ${String(copies)}`);
@@ -96,6 +107,7 @@ export const duplicates = <M>(network: InFlight<M>, limits: { copies: number; in
   if (inPlace !== undefined && typeof inPlace !== "boolean")
     throw new SpecError(`duplicates: expected inPlace to be true or false, got ${String(inPlace)}`);
   const isOrdered = network.discipline === "ordered";
+  const hasChoice = isOrdered && inPlace === undefined && copies > 1;
   return {
     environment: true,
     fault: "duplicates",
@@ -107,7 +119,7 @@ export const duplicates = <M>(network: InFlight<M>, limits: { copies: number; in
     ),
     effect: (flight: InFlightMessages<M>, { message }) => void flight.send(message),
     ...(isOrdered && inPlace && { effect: duplicateInPlace }),
-    ...(isOrdered && inPlace === undefined && copies > 1 && { [ASSUMES_RESEND]: true }),
+    ...(hasChoice && { effect: duplicateAnywhere, [TRIES_BOTH_PLACES]: true }),
   };
 };
 
@@ -144,7 +156,8 @@ const createResetFault = <K extends PropertyKey>(
 
 /**
  * A fault in which a running process stops. The fields in `volatile` take the given values, and all others are kept. Write
- * recovery as an action of your own. With `{ atMost: 1 }`, no process stops while one is down already.
+ * recovery as an action of your own. With `{ atMost: 1 }`, no process stops while one is down already. It is an error
+ * if a stopped process takes a step, so add `running` to the spec, or test the process in each guard.
  *
  * ```ts
  * const node = mapOf(Node, record({ up: boolean, term: range(0, 3) })); // used in the spec as state: { node }
@@ -165,7 +178,7 @@ export const crashes = <K extends PropertyKey, R, I>(
     throw new SpecError(`crashes: expected its last argument to be { atMost: 1 }, for example, got ${String(limits)}`);
   rejectUnknownMembers("crashes", limits, ["atMost"]);
   const { atMost } = limits;
-  const fault = createResetFault("crashes", processes, volatile);
+  const fault = { ...createResetFault("crashes", processes, volatile), [IS_RUNNING]: running };
   if (atMost !== undefined) {
     if (!Number.isInteger(atMost) || atMost < 0)
       throw new SpecError(`crashes: expected atMost to be a whole number, got ${String(atMost)}`);

@@ -241,7 +241,7 @@ export const TRAPS: Record<string, (isBroken: boolean) => Design> = {
         serve: serve(net),
         skip: skip(net),
         lose: losesNoise(net),
-        copy: duplicates(net, { copies: 2, inPlace: isBroken }),
+        copy: duplicates(net, { copies: 2, ...(!isBroken && { inPlace: false }) }),
       },
     }),
   }),

@@ -132,7 +132,7 @@ export const generateLiveProtocol = (seed: number) => {
   const inFlight = networks.filter(({ kind }) => kind !== "sentMessages");
   for (const { name, kind, limit } of inFlight) {
     if (limit === "drop" || oneIn(3)) actions.push(`${name}Loses: q.loses(${name})`);
-    const place = kind === "ordered" ? `inPlace: ${oneIn(2)}` : "";
+    const place = kind === "ordered" && oneIn(2) ? "inPlace: false" : "";
     if (oneIn(6)) actions.push(`${name}Copies: q.duplicates(${name}, { copies: 2, ${place} })`);
   }
   const sizeBounds = inFlight

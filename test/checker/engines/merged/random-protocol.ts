@@ -112,7 +112,7 @@ export const generateProtocol = (seed: number) => {
       for (const message of isSent ? [] : [a, b]) s.network.consume(message);
     },
   };
-  const inPlace = kind === "ordered" ? { inPlace: below(2) === 0 } : {};
+  const inPlace = kind === "ordered" ? [{ inPlace: true }, { inPlace: false }, {}][below(3)] : {};
   const actions = {
     first: generateSpontaneous(),
     second: generateSpontaneous(),

@@ -1,7 +1,7 @@
 // What faults and patterns of networks mean, in each engine.
 
 import { describe, expect, test } from "vitest";
-import { check, resultText } from "../../../../checker/index.ts";
+import { check, follow, replay, resultText, walk } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
@@ -72,7 +72,70 @@ describe("duplicates on an ordered network", () => {
   ] as const)("with %j the alternating bit protocol is %s", async ([choice, verdict, assumes]) => {
     const result = await check(instance(alternatingBit, choice));
     expect(result.verdict, result.message).toBe(verdict);
-    expect(/assumes +repeat puts its copy at the end/.test(resultText(result))).toBe(assumes);
+    const note = /repeat can turn A, B into A, B, A; if that cannot happen, add inPlace: true/;
+    expect(note.test(resultText(result))).toBe(assumes);
+  });
+
+  /** A bill is charged twice only if the copy of Charge comes before Close. */
+  const billing = (choice: { inPlace?: boolean }) => {
+    const net = ordered({ between, messages: { Charge: {}, Close: {} }, atMost: 4 });
+    const queue = (["Charge", "Close"] as const).map((type) => ({ type, ...ENDS }));
+    return spec({
+      name: "billing",
+      state: { closed: Bit, charges: Count, net },
+      init: { closed: 0, charges: 0, net: queue },
+      actions: {
+        receive: {
+          params: { m: net.any() },
+          effect: (s, { m }) => {
+            s.net.consume(m);
+            if (m.type === "Close") s.closed = 1;
+            else if (s.closed === 0 && s.charges < 2) s.charges++;
+          },
+        },
+        repeat: {
+          ...duplicates(net, { copies: 2, ...choice }),
+          params: { message: net.any("Charge") },
+        },
+      },
+      invariants: { chargedOnce: (s) => s.charges <= 1 },
+      terminal: (s) => s.closed === 1,
+    });
+  };
+  const charge = { type: "Charge", ...ENDS } as const;
+
+  test.for(["reference", "compiled", "merged"] as const)(
+    "by default the %s engine finds A, A, B, and names the line that rules it out",
+    async (engine) => {
+      const result = await checkQuickly(instance(billing, {}), { engine });
+      expect(result.verdict, result.message).toBe("violated");
+      expect(resultText(result)).toContain("A, A, B; if that cannot happen, add inPlace: false");
+      const resent = await checkQuickly(instance(billing, { inPlace: false }), { engine });
+      expect(resent).toMatchObject({ verdict: "verified" });
+    },
+  );
+
+  test("a step that does not say where its copy goes puts it at the end", async () => {
+    const subject = instance(alternatingBit, {});
+    const [trace] = (await checkQuickly(instance(alternatingBit, { inPlace: false }))).violations;
+    expect(trace.steps.find(({ action }) => action === "repeat")?.args).not.toHaveProperty(
+      "inPlace",
+    );
+    expect(replay(trace, subject)).toEqual({ confirmed: true, message: expect.any(String) });
+    const listQueue = (args: { inPlace?: boolean }) =>
+      [...walk(instance(billing, {})).take("repeat", { message: charge, ...args }).state.net].map(
+        ({ type }) => type,
+      );
+    expect(listQueue({})).toEqual(["Charge", "Close", "Charge"]);
+    expect(listQueue({ inPlace: true })).toEqual(["Charge", "Charge", "Close"]);
+  });
+
+  test("code may report a copy without its place", () => {
+    const run = follow(billing, {}, { onFailure: () => {} });
+    run.repeat({ message: charge });
+    for (const type of ["Charge", "Close", "Charge"] as const)
+      run.receive({ m: { type, ...ENDS } });
+    expect(run.$finish().verdict).toBe("conforms");
   });
 
   test("the symbolic engine finds the same states in place", async () => {

@@ -4,6 +4,7 @@ import { Immer, produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { EffectWatch } from "../../../../checker/model/effects/effect-watch.ts";
 import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";
 import {
@@ -252,6 +253,13 @@ describe.each(Object.entries(UPDATES))("%s", (name, [effect, changes]) => {
       expect(result.verdict, `${options.engine}: ${result.message}`).toBe("verified");
     }
     expect((await simulate(subject, { runs: 1, seed: 1 })).message, name).toBeUndefined();
+  });
+
+  test("while the step is watched for a stopped process", async () => {
+    const processes = { variable: "node", keys: Node, isRunning: () => false, state };
+    const watched: Effect = (s) => effect(new EffectWatch(s, [{ processes, id: a }], true).view);
+    const result = await check(createInstance(watched, expected));
+    expect(result.verdict, result.message).toBe("verified");
   });
 
   test("and the audit still finds a truth test of an id after it", async () => {

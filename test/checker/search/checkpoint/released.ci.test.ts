@@ -28,6 +28,8 @@ const createProject = (release = "1d859d69") => {
     "late-close.mjs",
     "late-signature.mjs",
     "late-fault.mjs",
+    "late-copy.mjs",
+    "late-answer.mjs",
     "rows.mjs",
   ])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
@@ -125,10 +127,20 @@ test("a released checkpoint that verified a truth test of an id leads to an erro
   });
 });
 
+test("a released checkpoint that verified a step of a crashed node leads to an error", async () => {
+  const args = ["check", "./late-answer.mjs", "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCli(createProject("0.12.0").cwd, ...args);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining("a takes this step after it has crashed"),
+  });
+});
+
 test.for([
   ["counted equal messages once", "11b5da1a", "./late-payout.mjs"],
   ["misread the size of a partial map", "0.4.0", "./late-close.mjs"],
   ["tied the equal rows of a clone", "0.9.0", "./late-signature.mjs"],
+  ["never put a copy before a later message", "0.12.0", "./late-copy.mjs"],
 ])("a released checkpoint that %s leads to the violation", async ([, release, file]) => {
   const args = ["check", file, "--checkpoint", "saved", "--json"];
   const { stdout } = await runCli(createProject(release).cwd, ...args);
