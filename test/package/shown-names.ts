@@ -8,7 +8,7 @@ export interface ShownName {
   readonly name: string;
 }
 
-/** Names that have been removed on purpose since. Each needs a step in docs/how-to/upgrade.md. */
+/** Names that have been removed on purpose since. Each needs a step in docs/explanation/changelog.md. */
 const REMOVED: readonly string[] = [];
 
 /** The pages about earlier releases, and those for contributors, teach a user no name. */
