@@ -1,9 +1,10 @@
 // Builds the coverage notes of a complete search.
+
+import { isGenerated } from "../../specs/language/generated.ts";
 import { AT, getRole, INTERNAL, isImplicitAction } from "../../specs/language/process-metadata.ts";
-import { isAddedByRunning, isRunningCondition } from "../../specs/language/running.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { isBookkeeping, listPartsWithInternals } from "../model/definition/part-internals.ts";
-import { countValues, type Schema } from "../model/schema/schema.ts";
+import { countValues, type Schema, type Untyped } from "../model/schema/schema.ts";
 import { listLeaves } from "../model/state/leaves.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { findConstantLeaves, findConstantMappings } from "../model/symmetry/never-changed.ts";
@@ -22,6 +23,7 @@ export const measureStrength = (
   const isPublic = (path: string) => {
     const [variable, field] = path.split(/[.[]/);
     const isInternal = internals.some((prefix) => path.startsWith(prefix));
+    if (isGenerated(model.spec.state[variable])) return false;
     return !isInternal && !isBookkeeping(model.spec, variable, field);
   };
   const strength: SpecCoverage = {
@@ -29,7 +31,7 @@ export const measureStrength = (
       .filter(([name, times]) => times === 0 && isDeclared(name))
       .map(([name]) => name),
     ...coverage,
-    guardsAlwaysTrue: coverage.guardsAlwaysTrue.filter((guard) => !isGuardOfRunning(model, guard)),
+    guardsAlwaysTrue: coverage.guardsAlwaysTrue.filter((guard) => !isGeneratedGuard(model, guard)),
     premisesNeverHeld: [...coverage.premisesNeverHeld, ...unmetLivenessPremises],
     ...(model.symmetric.length > 0 ? adjustForSymmetry(model, coverage, search.stateAt!(0)) : {}),
     witnesses: Object.fromEntries(
@@ -48,8 +50,12 @@ export const measureStrength = (
 };
 
 /** `guard` is the name of an action, or has the form `action.condition`. */
-const isGuardOfRunning = ({ spec }: Model, guard: string): boolean =>
-  isAddedByRunning(spec.actions[guard]) || isRunningCondition(spec, guard.split(".").at(-1));
+const isGeneratedGuard = ({ spec }: Model, guard: string): boolean =>
+  Object.entries<Untyped>(spec.actions).some(
+    ([name, action]) =>
+      (name === guard && isGenerated(action)) ||
+      (guard.startsWith(`${name}.`) && isGenerated(action.guard?.[guard.slice(name.length + 1)])),
+  );
 
 /** Lists the paths of the positions that cannot change, because their loop has only one step. */
 const listFixedPositions = ({ variables }: Model): Set<string> => {

@@ -3,8 +3,10 @@
 // instances while the probes observe, and derives mutants from that (generate.ts). `runMutant` then
 // activates one mutant at a time, and checks whether any verdict changes. If none does, it tries
 // the larger instances by random search (random-search.ts).
+
+import { compileSpec } from "../../specs/language/compile-spec.ts";
+import { getWrittenActions, mapValues } from "../../specs/language/generated.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { isAddedByRunning } from "../../specs/language/running.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { NO_GROWTH_OPTION } from "../check/build-profile.ts";
 import { checkTrustingCatalogue, checkWithoutAudits } from "../check/check.ts";
@@ -152,9 +154,6 @@ const mergeObservations = (baselines: readonly Pick<Baseline, "observations">[])
   return merged;
 };
 
-const mapValues = (object: object, map: (value: Untyped) => unknown): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, map(value)]));
-
 /**
  * Replaces every guard, effect and `from` of the instance. Anything malformed is kept for `check`
  * to report.
@@ -163,13 +162,13 @@ const mapActionCallbacks = (
   instance: AnyInstance,
   replace: (callback: Callback) => Callback,
 ): AnyInstance => {
-  // What `running` adds says which faults exist, and is no part of the design.
   const mapCallback = (value: unknown) =>
-    typeof value === "function" && !isAddedByRunning(value) ? replace(value as Callback) : value;
+    typeof value === "function" ? replace(value as Callback) : value;
   const mapParam = (param: Untyped) =>
     param?.of && param.from ? { ...param, from: mapCallback(param.from) } : param;
-  const actions = mapValues(instance.spec.actions ?? {}, (action) => {
-    if (!action || action.when === false || isAddedByRunning(action)) return action;
+  // What `running` and `breaks` add says which faults exist, and is no part of the design.
+  const actions = mapValues(getWrittenActions(instance.spec), (action) => {
+    if (!action || action.when === false) return action;
     const { guard, effect, params } = action;
     return {
       ...action,
@@ -182,7 +181,7 @@ const mapActionCallbacks = (
   });
   // Drop the address, or a worker thread could load the original module instead of this copy.
   const { address: _address, ...local } = instance;
-  return { ...local, spec: { ...instance.spec, actions } as AnySpec };
+  return { ...local, spec: compileSpec({ ...instance.spec, actions }) };
 };
 
 /** Checks a mutant on the small instances. If that does not kill it, tries the larger ones. */

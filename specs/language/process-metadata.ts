@@ -66,6 +66,9 @@ export const isImplicitAction = (action: object | undefined): boolean => action 
 /** The key under which a `crashes` fault keeps its test of whether a process is running. */
 export const IS_RUNNING: unique symbol = Symbol.for("quorate.isRunning") as never;
 
+/** The key under which `crashes` and `restarts` keep their `upon` in a spec with `breaks`, where they need the whole state. */
+export const WRITTEN_UPON: unique symbol = Symbol.for("quorate.writtenUpon") as never;
+
 const PART_EFFECT = Symbol.for("quorate.partEffect");
 
 /** Marks the effect of a step that a part takes by itself. */

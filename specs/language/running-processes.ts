@@ -4,7 +4,7 @@
 // Ids of different kinds are equal numbers at run time, so a value does not show whether it is a node or a client. Its domain
 // does. So `by` is called once with domains in place of values: `({ m }) => m.to` then returns the domain of the receivers.
 
-import { IS_RUNNING } from "./process-metadata.ts";
+import { IS_RUNNING, WRITTEN_UPON } from "./process-metadata.ts";
 import { SpecError } from "./spec-error.ts";
 import { listMessageTypes } from "./types/network.ts";
 
@@ -61,7 +61,9 @@ export const listProcesses = ({ name, state, running }: Untyped): readonly Proce
 /** Lists the maps that a `crashes` fault acts on, each with the test of its first such fault. */
 export const listCrashingProcesses = ({ state, actions }: Untyped): readonly Processes[] =>
   Object.entries<Untyped>(state).flatMap(([variable, type]) => {
-    const crash = Object.values<Untyped>(actions).find((one) => one.upon === type && one[IS_RUNNING] && one.when !== false);
+    const crash = Object.values<Untyped>(actions).find(
+      (one) => one?.[IS_RUNNING] && (one.upon ?? one[WRITTEN_UPON]) === type && one.when !== false,
+    );
     return crash === undefined || type.values?.kind !== "record"
       ? []
       : [{ variable, keys: type.keys, isRunning: crash[IS_RUNNING], state }];
@@ -188,10 +190,11 @@ const inferBy = (action: Untyped, all: readonly Processes[]): Naming | undefined
  * A lost disk and a false suspicion look alike, although only the first can befall a process that is down. More faults can hide
  * no bug, so both may, unless the action has `evenIfDown: false`.
  */
-export const needsNoProcess = ({ when, evenIfDown, role, upon }: Untyped): boolean =>
+export const needsNoProcess = ({ when, evenIfDown, role, upon, fault, [WRITTEN_UPON]: writtenUpon }: Untyped): boolean =>
   when === false ||
   evenIfDown === true ||
-  upon !== undefined ||
+  (upon ?? writtenUpon) !== undefined ||
+  fault === "breaks" ||
   role === "recovery" ||
   (role === "fault" && evenIfDown !== false);
 

@@ -3,7 +3,8 @@
 // With `running: { node: (n) => n.up }`, an action with `by: "n"` gains the condition `nodeRunning`, which is `s.node[n].up`.
 // One that receives `m` gains `s.node[m.to].up`. The action `networkDiscards` consumes the messages for a node that is down.
 
-import { describeGuard, IMPLICIT_ACTION, markGeneratedFairness, markPartEffect, UNNAMED_GUARD } from "./process-metadata.ts";
+import { addCondition, isWellFormed, markGenerated } from "./generated.ts";
+import { describeGuard, IMPLICIT_ACTION, markGeneratedFairness, markPartEffect } from "./process-metadata.ts";
 import {
   createMissingByError,
   findActor,
@@ -19,15 +20,6 @@ import { SpecError } from "./spec-error.ts";
 
 type Untyped = any;
 
-/** Marks what this file adds, so that a mutant or a derived spec can be compiled again. */
-const GENERATED = Symbol.for("quorate.generatedByRunning");
-
-/** Whether `running` has added this action, condition or entry of `fairness`. */
-export const isAddedByRunning = (member: Untyped): boolean => member?.[GENERATED] === true;
-
-const removeGenerated = (named: object): Untyped =>
-  Object.fromEntries(Object.entries(named).filter(([, member]) => !isAddedByRunning(member)));
-
 /** The name of the condition that `running` adds for a map of processes. */
 export const nameRunningCondition = (variable: string): string => `${variable}Running`;
 
@@ -35,43 +27,18 @@ export const nameRunningCondition = (variable: string): string => `${variable}Ru
 export const isRunningCondition = (spec: object, name: string | undefined): boolean =>
   Object.keys((spec as Untyped).running ?? {}).some((variable) => name === nameRunningCondition(variable));
 
-export const hasRunningCondition = (action: Untyped): boolean =>
-  typeof action?.guard === "object" && Object.values(action.guard ?? {}).some(isAddedByRunning);
-
-/** Returns the action as its author wrote it. */
-const removeCondition = (action: Untyped): Untyped => {
-  if (!hasRunningCondition(action)) return action;
-  const { guard, ...members } = action;
-  const written = removeGenerated(guard);
-  const names = Object.keys(written);
-  if (names.length === 0) return members;
-  return { ...members, guard: names.join() === UNNAMED_GUARD ? written[UNNAMED_GUARD] : written };
-};
-
-/** Returns the actions without all that `running` has added. */
-export const getWrittenActions = ({ actions, running }: Untyped): Untyped =>
-  running === undefined
-    ? actions
-    : Object.fromEntries(Object.entries(removeGenerated(actions)).map(([name, action]) => [name, removeCondition(action)]));
-
-const addCondition = (location: string, action: Untyped, all: readonly Processes[], askForBy: () => never): Untyped => {
+const addRunningCondition = (location: string, action: Untyped, all: readonly Processes[], askForBy: () => never): Untyped => {
   // The checker reports a malformed action or guard.
-  if (typeof action !== "object" || action === null) return action;
-  const written = typeof action.guard === "function" ? { [UNNAMED_GUARD]: action.guard } : (action.guard ?? {});
-  if (typeof written !== "object") return action;
+  if (!isWellFormed(action)) return action;
   // Only a run shows whether an inferred `by` is right. So a check asks for all in one error, and any other use fails here.
-  if (lacksBy(action, all)) {
-    const condition = Object.assign(() => askForBy(), { [GENERATED]: true });
-    return { ...action, guard: { [nameRunningCondition(all[0].variable)]: condition, ...written } };
-  }
+  if (lacksBy(action, all))
+    return addCondition(location, "running", action, nameRunningCondition(all[0].variable), () => askForBy());
   const actor = findActor(location, action, all);
   if (actor === undefined) return action;
-  const name = nameRunningCondition(actor.processes.variable);
-  if (name in written) throw new SpecError(`${location}: running adds the condition ${name}. Rename your own.`);
   const holds = (s: Untyped, args: Untyped) => !isDown(actor, s, actor.getId(args));
   // Reports quote the source of a condition, so they get the author's test.
-  const condition = Object.assign(holds, { [GENERATED]: true, toString: () => String(actor.processes.isRunning) });
-  return { ...action, guard: { [name]: condition, ...written } };
+  const condition = Object.assign(holds, { toString: () => String(actor.processes.isRunning) });
+  return addCondition(location, "running", action, nameRunningCondition(actor.processes.variable), condition);
 };
 
 /** Lists the types of message that an action takes even while their receiver is down, as when a connection is refused. */
@@ -98,29 +65,27 @@ const createDiscard = (variable: string, network: Untyped, all: readonly Process
   const guard = (s: Untyped, { m }: Untyped) => receivers.some((one) => m.type === one.type && isDown(one, s, m.to));
   const effect = (s: Untyped, { m }: Untyped) => void s[variable].consume(m);
   markPartEffect(effect);
-  return {
+  return markGenerated({
     params: { m: network.any(...types.filter((type) => receivers.some((one) => one.type === type))) },
     guard: describeGuard(guard, "the receiver is down"),
     effect,
-    [GENERATED]: true,
     [IMPLICIT_ACTION]: () => ({}),
-  };
+  });
 };
 
-/** Returns the members that replace those of the spec. A spec without `running` stays as it is. */
-export const compileRunning = (spec: Untyped): object => {
-  const { name, state, running, fairness, fairTogether, assumeProgress } = spec;
-  if (running === undefined || typeof spec.actions !== "object") return {};
+/** The spec must not have been compiled yet. One without `running` stays as it is. */
+export const compileRunning = (spec: Untyped): Untyped => {
+  const { name, state, running, actions: written, fairness, fairTogether, assumeProgress } = spec;
+  if (running === undefined) return spec;
   const all = listProcesses(spec);
-  const written = getWrittenActions(spec);
   const askForBy = (): never => {
     const names = Object.keys(written).filter((key) => lacksBy(written[key], all));
     throw createMissingByError(spec, names, all);
   };
   const actions = Object.fromEntries(
-    Object.keys(written).map((key) => [key, addCondition(`${name}.${key}`, written[key], all, askForBy)]),
+    Object.keys(written).map((key) => [key, addRunningCondition(`${name}.${key}`, written[key], all, askForBy)]),
   );
-  const fair = removeGenerated(fairness ?? {});
+  const fair = { ...fairness };
   for (const [variable, network] of Object.entries<Untyped>(state)) {
     if (network?.kind !== "network" || network.discipline === "sent") continue;
     const discard = createDiscard(variable, network, all, written);
@@ -129,7 +94,7 @@ export const compileRunning = (spec: Untyped): object => {
     if (key in actions) throw new SpecError(`${name}: running adds the action ${key}. Rename your own.`);
     actions[key] = discard;
     // Otherwise a message for a process that is down could block an ordered queue, or fill the network, forever.
-    if (!assumeProgress && !(key in fair)) fair[key] = markGeneratedFairness({ weak: ["m"], [GENERATED]: true });
+    if (!assumeProgress && !(key in fair)) fair[key] = markGenerated(markGeneratedFairness({ weak: ["m"] }));
   }
-  return { actions, ...((fairness ?? fairTogether) !== undefined && { fairness: fair }) };
+  return { ...spec, actions, ...((fairness ?? fairTogether) !== undefined && { fairness: fair }) };
 };

@@ -1,5 +1,6 @@
 // Validates the properties of a spec, and selects those that are to be checked.
 
+import { withLinks } from "../../../specs/language/connections/refined-connections.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
@@ -139,5 +140,7 @@ const buildRefinement = (
       `${spec.name}.refines.${name} is not a refinement. Write refinement(instance, (s) => abstractState).`,
     );
   }
-  return { name, of: property.of, mapping: withInternals(property.of.spec, property.mapping) };
+  const abstract = property.of.spec;
+  const mapping = withLinks(`${spec.name}.refines.${name}`, spec, abstract, property.mapping);
+  return { name, of: property.of, mapping: withInternals(abstract, mapping) };
 };
