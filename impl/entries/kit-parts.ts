@@ -69,6 +69,7 @@ export {
 } from "../kit/machine/versions.ts";
 // A node, as the runtime sees it.
 export type { NodeMemory } from "../kit/node-memory.ts";
+export { PAGES_OF_KEYS, pageLimit, withMore } from "../kit/paged-list.ts";
 export { EARLY } from "../kit/protocol.ts";
 export { unionOf } from "../kit/schema.ts";
 export { anyResult, type MachineSchema } from "../kit/state-machine.ts";

@@ -58,10 +58,11 @@ export const downloadBackup = async <T>(
       }
     }
     if (isWorthRetrying && performance.now() < deadline) continue;
-    throw new BackupError(
-      `no node gave a backup (${[...failures.values()].join("; ")}). ` +
-        "If the cluster has lost its majority, stop a surviving node and back up its folder",
-    );
+    const problem = `no node gave a backup (${[...failures.values()].join("; ")})`;
+    // A node that has answered, but cannot lead, is the sign of a lost majority.
+    const advice =
+      "If the cluster has lost its majority, stop a surviving node and back up its folder";
+    throw new BackupError(isWorthRetrying ? `${problem}. ${advice}` : problem);
   }
 };
 

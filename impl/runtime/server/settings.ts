@@ -102,7 +102,10 @@ const readSettings = (file: string): Readonly<Record<string, string>> | undefine
     const { code = "" } = error as NodeJS.ErrnoException;
     // If a file stands where the folder should be, the log reports that.
     if (["ENOENT", "ENOTDIR"].includes(code)) return undefined;
-    throw error;
+    if (code !== "EACCES") throw error;
+    throw new SettingsError(
+      `this user may not read ${file}. A data folder is for its owner alone, so run the node as that user, or hand the folder over with \`chown -R\``,
+    );
   }
   try {
     const saved: unknown = JSON.parse(text);

@@ -167,9 +167,11 @@ export const createConnection = (
   socket.on("data", receive);
   socket.on("drain", () => events.drained?.());
   socket.on("end", () => {
-    reason ??= decoder.partial
-      ? "closed by the other side in the middle of a frame"
-      : "closed by the other side";
+    if (decoder.partial) reason ??= "closed by the other side in the middle of a frame";
+    // A node with certificates hangs up on a hello in plain text, without a byte of reply.
+    const mayNeedTls =
+      socket.bytesRead === 0 && socket.bytesWritten > 0 && !("encrypted" in socket);
+    reason ??= `closed by the other side${mayNeedTls ? ", which may require a TLS certificate" : ""}`;
   });
   socket.on("error", (error: NodeJS.ErrnoException) => {
     reason ??= describeSocketError(error);

@@ -107,10 +107,13 @@ const startCluster = async ({
   return { shop, till, bank, store, start, buy, alarms };
 };
 
-test("a prepare that returns false aborts the transaction, and no money moves", async () => {
+test("a prepare that returns false, 0, null or an error aborts the transaction, and no money moves", async () => {
   const { shop, bank, buy, alarms } = await startCluster();
-  shop.prepare = () => false;
-  expect(await buy("lamp", 30)).toEqual({ type: "aborted", reason: "refused", store: "shop" });
+  for (const [index, vote] of [false, 0, null, new Error("sold out")].entries()) {
+    shop.prepare = () => vote as false;
+    const outcome = await buy(`lamp${index}`, 20);
+    expect(outcome).toEqual({ type: "aborted", reason: "refused", store: "shop" });
+  }
   shop.prepare = () => true;
   expect(await buy("desk", 1)).toEqual({ type: "committed" });
   await expect.poll(() => bank.balance({ account: "ann" })).toMatchObject({ amount: 99 });

@@ -196,7 +196,8 @@ test("a follower is promoted while the leader is down", async () => {
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const run = (id: string) => start(leaderFollower(keyValue), { id, peers, data: join(home, id) });
+  const run = (id: string) =>
+    start(leaderFollower(keyValue), { id, peers, data: join(home, id), initialise: true });
   const nodes = await Promise.all([run("b"), run("c")]);
   // A node without a leader must accept clients, or nobody could promote it.
   expect(protocol.isServing).toBeUndefined();

@@ -40,7 +40,7 @@ test("startStore serves every command, and keeps its data across a restart", asy
   expect(await reopened.list({ after: "colour", most: 1 })).toEqual({
     type: "keys",
     keys: ["size"],
-    more: false,
+    more: true,
   });
   expect(await reopened.list({ most: -1 })).toMatchObject({
     type: "refused",

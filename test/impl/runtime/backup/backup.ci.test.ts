@@ -147,7 +147,7 @@ test("a client's certificate allows neither a backup nor a change of the members
   );
   const { node } = await startNode(store, { data: temporaryFolder(), config: fastElection, tls });
   const options = { file: newBackupFile(), at: [node.address], timeoutMs };
-  await expect(backup(store, { ...options, tls: client })).rejects.toThrow("OU=quorate-admin");
+  await expect(backup(store, { ...options, tls: client })).rejects.toThrow(/OU=quorate-admin.*\)$/);
   expect(await backup(store, { ...options, tls: admin })).toMatchObject({ protocol: store.name });
   const [asClient, asAdmin] = [client, admin].map((tls) =>
     connect(store, { at: options.at, timeoutMs: options.timeoutMs, tls }),

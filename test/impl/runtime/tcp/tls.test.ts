@@ -29,6 +29,7 @@ test("with TLS, only peers, clients and operators with a trusted certificate are
       peers,
       data: `${folder}/${id}`,
       log,
+      initialise: true,
       timeoutMs: 30_000,
       ...(tls && { tls }),
     });
@@ -67,7 +68,7 @@ test("with TLS, only peers, clients and operators with a trusted certificate are
   // Three clients fail: one without TLS, one that does not trust the server, and one that the
   // server does not trust.
   const untrusted = createAuthority().issue("stranger");
-  expect(await tryGet()).toMatch(/no answer within 1000 ms.*was not sent/);
+  expect(await tryGet()).toMatch(/no answer within 1000 ms.*may require a TLS.*was not sent/);
   expect(await tryGet(untrusted)).toContain("self-signed certificate in certificate chain");
   expect(await tryGet({ ...untrusted, ca: tls.ca })).toContain(
     "the client's certificate is not trusted: ",
