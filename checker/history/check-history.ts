@@ -11,7 +11,7 @@ import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-
 import { realClock } from "../platform/runtime.ts";
 import type { Json } from "../result.ts";
 import { createChecker, type HistoryChecker, type LevelFinding } from "./checkers.ts";
-import { type Consistency, validateLevels } from "./consistency.ts";
+import { type Consistency, SESSION_GUARANTEES, validateLevels } from "./consistency.ts";
 import type { HistoryResult, HistoryVerdict, Violation } from "./history-result.ts";
 import { OperationCollector, parseHistoryEvent } from "./input/events.ts";
 import type { Model } from "./models.ts";
@@ -151,6 +151,10 @@ export const checkOperations = <State>(
   const notes = [...checker.notes];
   if (!hasSuccess)
     notes.push("No operation succeeded, so the history says nothing about the store.");
+  else if (SESSION_GUARANTEES.some((level) => verdicts[level] === "incomplete"))
+    notes.push(
+      "There are too many clients to follow their dependencies across keys. Check a shorter history.",
+    );
   else if (verdict === "incomplete")
     notes.push("Some order may explain these operations, but none was found within the limits.");
   return {

@@ -28,7 +28,7 @@ import { type Operation, withKey } from "./operation.ts";
 import { groupIntoRegisters } from "./registers/accesses.ts";
 import { findLinearizabilityViolation } from "./registers/linearizable.ts";
 import { findSequentialViolation } from "./registers/sequential.ts";
-import { findSessionViolation, listSessionAssumptions } from "./registers/session-guarantees.ts";
+import { checkSessionGuarantee } from "./registers/session-guarantees.ts";
 import { type Budget, findViolation } from "./search/budget.ts";
 import { createIsolationCheck } from "./transactions/isolation.ts";
 import {
@@ -171,15 +171,10 @@ const checkRegisters = (
       ),
     (budget) => findSequentialViolation(registers, budget),
   );
-  return (level, budget, assume) => {
-    if (OBJECT_CONSISTENCY.includes(level)) return check(level, budget, assume);
-    const guarantee = level as SessionGuarantee;
-    const violation = findSessionViolation(registers, guarantee, locate);
-    if (violation) return violation;
-    for (const assumption of listSessionAssumptions(registers, guarantee, locate))
-      assume(assumption);
-    return undefined;
-  };
+  return (level, budget, assume) =>
+    OBJECT_CONSISTENCY.includes(level)
+      ? check(level, budget, assume)
+      : checkSessionGuarantee(registers, level as SessionGuarantee, locate, assume);
 };
 
 /**

@@ -1,12 +1,12 @@
 /**
  * Checks session guarantees: whether the versions of each key have an order in which no client ever
- * goes back. They say nothing about real time, or about what other clients see.
+ * goes back. They say nothing about real time. across-keys.ts follows dependencies between keys.
  *
  * Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994.
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { SessionGuarantee } from "../consistency.ts";
-import { type Conflict, type Operation, toCanonicalText } from "../operation.ts";
+import { type Answer, type Conflict, type Operation, toCanonicalText } from "../operation.ts";
 import { findCycleThrough, Graph } from "../search/graph.ts";
 import { addRealTimeOrder } from "../search/real-time-order.ts";
 import { dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
@@ -54,6 +54,32 @@ const RULES: Readonly<
   },
 };
 
+/**
+ * A store may count a later write as the older version, as one with several leaders does. If the
+ * guarantee holds only for that reason, `assume` receives a sentence that says so.
+ */
+export const checkSessionGuarantee = (
+  registers: readonly Register[],
+  guarantee: SessionGuarantee,
+  locate: (line: number) => string,
+  assume: (sentence: string) => void,
+): Answer => {
+  const withinKey = findSessionViolation(registers, guarantee, locate);
+  if (withinKey) return withinKey;
+  const { why } = RULES[guarantee];
+  const acrossKeys = findConflictAcrossKeys(registers, guarantee);
+  if (acrossKeys === "unknown") return "unknown";
+  if (acrossKeys && !acrossKeys.needsTimes)
+    return { why: `across keys, ${why}`, operations: acrossKeys.operations };
+  const byTime = findConflictByTime(registers, guarantee) ?? acrossKeys;
+  if (byTime)
+    assume(
+      `${guarantee} holds only if a write may count as older than one that ended before it began. Going by the times of the writes, ${why}: see ${cite(byTime.operations, locate)}.`,
+    );
+  return undefined;
+};
+
+/** Checks each key separately. */
 export const findSessionViolation = (
   registers: readonly Register[],
   guarantee: SessionGuarantee,
@@ -70,38 +96,14 @@ export const findSessionViolation = (
 /** An assumption cites at most this many operations. */
 const MAX_CITED_OPERATIONS = 6;
 
-/**
- * For a guarantee that holds, says whether a stricter reading would violate it. A later write may
- * count as the older version, as with several leaders, and keys are independent, as with shards.
- */
-export const listSessionAssumptions = (
-  registers: readonly Register[],
-  guarantee: SessionGuarantee,
-  locate: (line: number) => string,
-): string[] => {
-  const explain = (operations: readonly Operation[]): string => {
+const cite = (operations: readonly Operation[], locate: (line: number) => string): string =>
+  operations
     // The reads come last, and matter most.
-    const lines = operations.slice(-MAX_CITED_OPERATIONS).map(({ lines }) => lines[0]);
-    const cited = lines.sort((one, other) => one - other).map((line) => locate(line));
-    return `${RULES[guarantee].why}: see ${cited.join(", ")}.`;
-  };
-  const assumptions: string[] = [];
-  const byTime = findConflictByTime(registers, guarantee);
-  if (byTime)
-    assumptions.push(
-      `${guarantee} holds only if a write may count as older than one that ended before it began. Going by the times of the writes, ${explain(byTime.operations)}`,
-    );
-  const acrossKeys = findConflictAcrossKeys(registers, guarantee);
-  if (acrossKeys === "unknown")
-    assumptions.push(
-      `${guarantee} was checked only for each key separately. There are too many clients to follow dependencies across keys, so check a shorter history too.`,
-    );
-  else if (acrossKeys && !(acrossKeys.needsTimes && byTime))
-    assumptions.push(
-      `${guarantee} holds for each key separately. Across keys, ${acrossKeys.needsTimes ? "and going by the times of the writes, " : ""}${explain(acrossKeys.operations)}`,
-    );
-  return assumptions;
-};
+    .slice(-MAX_CITED_OPERATIONS)
+    .map(({ lines }) => lines[0])
+    .sort((one, other) => one - other)
+    .map((line) => locate(line))
+    .join(", ");
 
 const findConflictByTime = (
   registers: readonly Register[],

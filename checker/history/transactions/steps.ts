@@ -58,3 +58,37 @@ export const parseSteps = (
     };
   });
 };
+
+const isSameValue = (one: Json | undefined, other: Json | undefined): boolean =>
+  one === other || toCanonicalText(one) === toCanonicalText(other);
+
+/** A response fills in what was read, and any written value that was invoked as null. */
+const isAnswerTo = ([name, key, value = null]: readonly Json[], answer: Json): boolean => {
+  const does = STEP_KINDS[String(name)]?.does;
+  return (
+    Array.isArray(answer) &&
+    STEP_KINDS[String(answer[0])]?.does === does &&
+    isSameValue(answer[1], key) &&
+    (does === "read" || value === null || isSameValue(answer[2], value))
+  );
+};
+
+/**
+ * Only the steps in a transaction's `ok` are checked, so a write that is missing there could be lost
+ * unnoticed. The response may add steps, but must have those that were invoked, in their order.
+ * @throws SpecError
+ */
+export const requireInvokedSteps = (
+  { input, value, lines }: Operation,
+  locate: (line: number) => string,
+): void => {
+  if (!Array.isArray(input) || !Array.isArray(value)) return;
+  const invoked = input.filter(Array.isArray);
+  let answered = 0;
+  for (const answer of value)
+    if (answered < invoked.length && isAnswerTo(invoked[answered], answer)) answered++;
+  if (answered === invoked.length) return;
+  throw new SpecError(
+    `${locate(lines.at(-1) ?? 0)}: the transaction is ok, but lacks the step ${toCanonicalText(invoked[answered])} of its invocation (${locate(lines[0])}). Record every step in the ok, in the same order. If the steps are not known beforehand, invoke the transaction with null.`,
+  );
+};

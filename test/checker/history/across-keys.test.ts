@@ -1,6 +1,6 @@
-// Session guarantees are decided for each key. A violation that spans keys is printed as an assumption.
+// Session guarantees hold for a whole database, so a violation may span keys.
 import { expect, test } from "vitest";
-import { checkHistory } from "../../../checker/index.ts";
+import { checkHistory, historyText } from "../../../checker/index.ts";
 import { listSeeds } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
@@ -24,19 +24,33 @@ const parse = (text: string): Call[] =>
     return { process, f, key, value: value ? Number(value) : null, start: 2 * i, end: 2 * i + 1 };
   });
 
-test.for<[Guarantee, string, RegExp?]>([
-  ["monotonic-writes", "A:x=1 A:y=2 B:y?2 B:x?", /each key.*event 1, event 2, event 3, event 4\.$/],
-  ["monotonic-writes", "A:x=1 A:y=2 B:x? B:y?2"],
-  ["monotonic-writes", "A:x=1 A:x=2 A:y=3 B:y?3 B:x?1", /Across keys, a/],
-  ["monotonic-writes", "C:x=1 A:x=2 A:y=3 B:y?3 B:x?1", /Across keys, and going by the times/],
-  ["monotonic-writes", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?"],
-  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?", /each key/],
-  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:z=3 D:z?3 D:x?", /each key/],
-  ["writes-follow-reads", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?1"],
-  ["writes-follow-reads", "A:x=1 A:y=2 B:y?2 B:x?"],
-])("%s holds for %s, with the assumption %s", ([consistency, text, expected]) => {
+test.for<[Guarantee, string, string]>([
+  ["monotonic-writes", "violated", "A:x=1 A:y=2 B:y?2 B:x?"],
+  ["monotonic-writes", "holds", "A:x=1 A:y=2 B:x? B:y?2"],
+  ["monotonic-writes", "violated", "A:x=1 A:x=2 A:y=3 B:y?3 B:x?1"],
+  ["monotonic-writes", "holds", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?"],
+  ["writes-follow-reads", "violated", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?"],
+  ["writes-follow-reads", "violated", "A:x=1 B:x?1 B:y=2 C:y?2 C:z=3 D:z?3 D:x?"],
+  ["writes-follow-reads", "holds", "A:x=1 B:x?1 B:y=2 C:y?2 C:x?1"],
+  ["writes-follow-reads", "holds", "A:x=1 A:y=2 B:y?2 B:x?"],
+])("%s gives %s for %s", ([consistency, expected, text]) => {
   const { verdict, assumptions } = checkHistory(parse(text), { consistency });
-  expect([verdict, assumptions]).toEqual(["holds", expected && [expect.stringMatching(expected)]]);
+  expect([verdict, assumptions]).toEqual([expected, undefined]);
+});
+
+test("a violation across keys shows the operations on both", () => {
+  const history = parse("A:x=1 A:y=2 C:z=3 B:y?2 B:x?");
+  expect(historyText(checkHistory(history, { consistency: "monotonic-writes" }))).toMatch(
+    /across keys, a client's writes were seen out of order\n.*write x 1.*\n.*write y 2.*\n.*read y.*\n.*read x.*\nviolated/,
+  );
+});
+
+test("a conflict across keys that needs the times of the writes is only an assumption", () => {
+  const history = parse("C:x=1 A:x=2 A:y=3 B:y?3 B:x?1");
+  expect(checkHistory(history, { consistency: "monotonic-writes" })).toMatchObject({
+    verdict: "holds",
+    assumptions: [expect.stringContaining("Going by the times of the writes")],
+  });
 });
 
 const isWrite = ({ f }: Call) => f === "write";
@@ -108,18 +122,22 @@ const followsTime = (order: readonly Call[]): boolean =>
   );
 
 test.for<Guarantee>(["monotonic-writes", "writes-follow-reads"])(
-  "the assumptions of %s agree with brute force",
+  "the verdict and the assumptions of %s agree with brute force",
   (guarantee) => {
     const outcomes = new Set<boolean>();
     for (const seed of listSeeds(1500)) {
       const calls = generate(seed);
-      const { verdict, assumptions = [] } = checkHistory(calls, {
+      const {
+        verdict,
+        violations,
+        assumptions = [],
+      } = checkHistory(calls, {
         consistency: [guarantee, "monotonic-reads"],
       });
-      if (verdict !== "holds") continue;
+      if (violations.some(({ key }) => key !== undefined)) continue;
       const orders = listValidOrders(calls, guarantee);
-      const spansKeys = assumptions.some((text) => text.includes("Across keys, a "));
-      expect([spansKeys, assumptions.length === 0], `seed ${seed}`).toEqual([
+      const spansKeys = verdict === "violated";
+      expect([spansKeys, !spansKeys && assumptions.length === 0], `seed ${seed}`).toEqual([
         orders.length === 0,
         orders.some(followsTime),
       ]);

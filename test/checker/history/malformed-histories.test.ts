@@ -1,11 +1,12 @@
 // Any history, however malformed, gets a verdict or a SpecError.
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { listConsistencyLevels, MODEL_NAMES } from "../../../checker/history/models.ts";
 import {
   checkHistory,
   type HistoryEvent,
   type HistoryModel,
+  type Json,
   SpecError,
 } from "../../../checker/index.ts";
 import { isLarge, seedCount } from "../../large.ts";
@@ -87,4 +88,34 @@ test("a timed-out read of a set with removals is not a violation", () => {
     { process: 2, f: "remove", value: 1, ...sameTime },
   ];
   expect(checkHistory(events, { model: "set" }).verdict).not.toBe("violated");
+});
+
+describe("a transaction's ok", () => {
+  const check = (invoked: Json, value: Json) =>
+    checkHistory([
+      { process: 0, type: "invoke", f: "txn", value: invoked },
+      { process: 0, type: "ok", f: "txn", value },
+    ]).verdict;
+  const [x, y] = [
+    ["append", "x", 1],
+    ["append", "y", 1],
+  ];
+  const read = ["r", "z", null];
+
+  test.each<[string, Json, Json]>([
+    ["lacks a write", [x, y], [x]],
+    ["lacks a read", [x, read], [x]],
+    ["has no step", [x], []],
+    ["has another value", [x], [["append", "x", 2]]],
+    ["has the steps in another order", [x, y], [y, x]],
+  ])("is refused if it %s", (_, invoked, value) =>
+    expect(() => check(invoked, value)).toThrow(/^event 2: .* lacks the step \[.*\(event 1\)/),
+  );
+
+  test.each<[string, Json, Json]>([
+    ["fills in a read", [x, ["r", "x", null]], [x, ["read", "x", [1]]]],
+    ["fills in a written value", [["append", "x", null]], [x]],
+    ["adds a step", [y], [x, y]],
+    ["answers an invocation without steps", null, [x, y]],
+  ])("is accepted if it %s", (_, invoked, value) => expect(check(invoked, value)).toBe("holds"));
 });
