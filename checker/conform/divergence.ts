@@ -27,8 +27,6 @@ export interface MatchedStep {
    * possibility, and at most 12 are listed.
    */
   readonly sequences?: readonly (readonly NamedStep[])[];
-  /** Set if the step changed a table's view, but no steps of the spec were looked for. */
-  readonly notCompared?: true;
   /** Whether the step may also stand for no step of the spec. */
   readonly stutter: boolean;
   /** The number of states that the spec may be in after it. */
@@ -136,18 +134,6 @@ export interface Divergence {
   readonly sequence?: readonly NamedStep[];
   /** For a table's view: the changed fields that no step of the spec explains. */
   readonly unexplained?: readonly Difference[];
-  /** For a table's view: steps that would explain the change, if their message had been sent. */
-  readonly unsent?: readonly NamedStep[];
-  /**
-   * Set beside `unsent` if a single false condition keeps the first attempt in `closest` from making
-   * the change. That is a likelier cause than a message which was only guessed.
-   */
-  readonly blamesGuard?: true;
-  /**
-   * Set if steps were not inferred exactly, because a table's view leaves out too much. An invariant
-   * was then checked on the observed values alone, and `broken` has only those, by their paths.
-   */
-  readonly approximate?: true;
   /** For `needs-more-hidden`: how many hidden steps are needed, and the path with them. */
   readonly hidden?: { readonly needed: number; readonly path: readonly NamedStep[] };
   /** Steps of the environment or of a part, such as a crash, after which the spec would allow the step. */

@@ -19,7 +19,6 @@ import {
 } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { describeCondition, explainCondition } from "../trace/explain/failed-guard.ts";
-import { isShownOnly } from "./approximation.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { Attempt, Divergence } from "./divergence.ts";
 import { formatNamedAction } from "./lockstep.ts";
@@ -44,13 +43,6 @@ interface NearMiss {
   readonly distance: number;
 }
 
-/** Returns the first condition of a guard that is false. */
-export type GuardCheck = (
-  action: ModelAction,
-  state: PlainState,
-  args: Arguments,
-) => GuardCondition | undefined;
-
 /** Of equally close states, the last one has taken the most steps. */
 export const findClosestState = ({ reached, change }: InferredPaths): PlainState =>
   reached
@@ -58,19 +50,13 @@ export const findClosestState = ({ reached, change }: InferredPaths): PlainState
     .reduce((best, other) => (other.missing <= best.missing ? other : best)).state;
 
 /** Returns the closest steps first. Among equals, those whose guard fails later come first. */
-const listNearMisses = (
-  model: Model,
-  { change, reached }: InferredPaths,
-  state: PlainState,
-  findFailed: GuardCheck = (...step) => findFailedCondition(model, ...step),
-): NearMiss[] => {
-  if (isShownOnly(reached[0])) return [];
+const listNearMisses = (model: Model, { change }: InferredPaths, state: PlainState): NearMiss[] => {
   const missing = change.listMissing(state);
   const tryStep = (action: ModelAction, args: Arguments): NearMiss[] => {
     const [next, overflows] = runWithoutLimits(() => applyAction(model, action, state, args));
     const changed = missing.filter((leaf) => isChanged(leaf, state, next));
     if (changed.length === 0) return [];
-    const failed = findFailed(action, state, args);
+    const failed = findFailedCondition(model, action, state, args);
     const step = { action, args, next, failed, overflows };
     if (change.allows(state, next)) return [{ ...step, distance: 0 }];
     if (overflows) return [];
@@ -118,31 +104,28 @@ interface RankedMiss extends NearMiss {
 const UNRANKED = Number.MAX_SAFE_INTEGER;
 
 /** Puts the steps with the fewest false conditions first, and otherwise keeps the order. */
-const rankNearMisses = (
-  model: Model,
-  paths: InferredPaths,
-  state: PlainState,
-  findFailed: GuardCheck,
-): RankedMiss[] => {
+const rankNearMisses = (model: Model, paths: InferredPaths, state: PlainState): RankedMiss[] => {
   const countFalse = ({ action, args, next, failed, distance }: NearMiss): number => {
     if (!failed || distance > 0 || !paths.change.passesThrough(next)) return UNRANKED;
     // A condition may throw where an earlier one is false.
     return action.conditions.filter((condition) =>
-      ignoreSpecErrors(() => findFailed({ ...action, conditions: [condition] }, state, args)),
+      ignoreSpecErrors(() =>
+        findFailedCondition(model, { ...action, conditions: [condition] }, state, args),
+      ),
     ).length;
   };
-  return listNearMisses(model, paths, state, findFailed)
+  return listNearMisses(model, paths, state)
     .map((miss) => ({ ...miss, falseCount: countFalse(miss) }))
     .sort((one, other) => one.falseCount - other.falseCount);
 };
 
 /** Of equally good states, the earliest is the likeliest to be one that the code was in. */
-const chooseState = (model: Model, paths: InferredPaths, findFailed: GuardCheck) => {
+const chooseState = (model: Model, paths: InferredPaths) => {
   const closest = findClosestState(paths);
   const early = paths.reached.slice(0, MAX_EARLY_STATES).map(({ state }) => state);
   return [...new Set([...early, closest])]
     .map((state) => {
-      const misses = rankNearMisses(model, paths, state, findFailed);
+      const misses = rankNearMisses(model, paths, state);
       return { state, misses, falseCount: misses[0]?.falseCount ?? UNRANKED };
     })
     .filter(({ state, falseCount }) => state === closest || falseCount < UNRANKED)
@@ -153,9 +136,8 @@ export const explainChange = (
   model: Model,
   paths: InferredPaths,
   after: ObservedValues,
-  findFailed: GuardCheck,
-): Pick<Divergence, "closest" | "unexplained" | "blamesGuard"> => {
-  const { state, misses, falseCount } = chooseState(model, paths, findFailed);
+): Pick<Divergence, "closest" | "unexplained"> => {
+  const { state, misses } = chooseState(model, paths);
   const toAttempt = ({ action, args, next, failed }: NearMiss): Attempt => {
     const way = [formatNamedAction({ action, args })];
     const json = argumentsToJson(action, args);
@@ -174,6 +156,5 @@ export const explainChange = (
   return {
     closest: [{ state: {}, enabled: [], attempts }],
     unexplained: listDifferences(after, state),
-    ...(falseCount === 1 && { blamesGuard: true }),
   };
 };

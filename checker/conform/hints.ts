@@ -10,13 +10,11 @@ import { getParameterSchema } from "../model/definition/model.ts";
 import { fitsLargerBounds } from "../model/schema/bounds.ts";
 import { formatUnknown } from "../model/schema/format.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import type { Approximation } from "./approximation.ts";
 import type { ExpectedAction, ExpectedSteps } from "./expected-steps.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
 import { getRedeliveryAction, Redelivery } from "./redelivery.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
-import type { InferredPaths } from "./step-search.ts";
 import { rejectWrongTypes } from "./wrong-types.ts";
 
 /** The expected steps, or the way to infer them. */
@@ -32,15 +30,7 @@ export class Inference {
     readonly waypoints: readonly ObservedValues[],
     /** Whether a view shows every field of the spec's state. */
     readonly isWhole: boolean,
-    readonly options: InferenceOptions = {},
   ) {}
-}
-
-export interface InferenceOptions {
-  /** Replaces the exact search. */
-  readonly approximation?: Approximation | undefined;
-  /** Receives the result of each exact search over a view that is not whole. */
-  readonly onSearch?: ((paths: InferredPaths) => void) | undefined;
 }
 
 /** Parses and interns the hints for one spec. */

@@ -1,28 +1,25 @@
 // Searches for the paths of the spec that make one change of a view (see infer-steps.ts).
+import { getAudit } from "../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
+import { isCausedByBound } from "../model/schema/bounds.ts";
 import { indexInDomain } from "../model/schema/domain-index.ts";
 import { isScalar } from "../model/schema/schema.ts";
+import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { hasFewArguments } from "./argument-limit.ts";
 import type { MatchingPaths } from "./path-search.ts";
-import type { SpecState, SpecStep } from "./spec-state-cache.ts";
+import type { SpecState, SpecStateCache, SpecStep } from "./spec-state-cache.ts";
 import type { ViewChange } from "./view-change.ts";
 
 /** A larger domain is first tried only with the values that the change mentions. */
 const MAX_SMALL_DOMAIN = 8;
+/** The number of guards that one search may evaluate. */
+const MAX_TRIES = 1_000_000;
 
 export interface InferredPaths extends MatchingPaths {
   readonly change: ViewChange;
   /** Every state that the search reached, in order of discovery. */
   readonly reached: readonly SpecState[];
-}
-
-/** Gives a search the steps that are allowed as a part of the change. */
-export interface StepSource {
-  /** The action's parameters may have been narrowed. */
-  listSteps(from: SpecState, action: ModelAction): Iterable<readonly [Arguments, to: SpecState]>;
-  /** Whether the search has to stop. */
-  readonly isExhausted: boolean;
-  /** Whether some steps were not listed. */
-  readonly hasSkipped: boolean;
 }
 
 export const isLargeDomain = ({ source }: Parameter): boolean =>
@@ -31,22 +28,15 @@ export const isLargeDomain = ({ source }: Parameter): boolean =>
   source.values.length > MAX_SMALL_DOMAIN &&
   ["range", "ids", "oneOf"].includes(source.domain.kind);
 
-/** Limits large domains to the values that the change mentions, and to their first few. */
-export const narrowActions = (
-  { actions }: Model,
-  change: ViewChange,
-  firstCount = 0,
-): ModelAction[] => {
+/** Limits large domains to the values that the change mentions. */
+export const narrowActions = ({ actions }: Model, change: ViewChange): ModelAction[] => {
   const mentioned = [...change.collectMentionedValues()];
   const narrow = (parameter: Parameter): Parameter => {
     const { name, source } = parameter;
     if (source.kind !== "domain" || !isLargeDomain(parameter)) return parameter;
     const { domain } = source;
     if (!isScalar(domain)) return parameter;
-    const first = Array.from({ length: firstCount }, (_, i) => source.values[i]);
-    const values = [...new Set([...mentioned, ...first])].filter(
-      (value) => indexInDomain(domain, value) >= 0,
-    );
+    const values = mentioned.filter((value) => indexInDomain(domain, value) >= 0);
     return { name, source: { ...source, values } };
   };
   return actions.map((action) => ({ ...action, parameters: action.parameters.map(narrow) }));
@@ -59,17 +49,19 @@ export class StepSearch {
   /** The steps that lead to each state. The first of them discovered it. */
   readonly #incoming = new Map<SpecState, SpecStep[]>();
   #open: SpecState[] = [];
+  #tries = 0;
+  /** Whether an action had too many arguments to try. */
+  #hasSkipped = false;
 
   constructor(
-    private readonly model: Model,
-    private readonly source: StepSource,
+    private readonly states: SpecStateCache,
     private readonly change: ViewChange,
     private readonly strategy: Strategy,
     private readonly maxStates: number,
   ) {}
 
   get #isFull(): boolean {
-    return this.#incoming.size > this.maxStates || this.source.isExhausted;
+    return this.#incoming.size > this.maxStates || this.#tries > MAX_TRIES;
   }
 
   run(starts: readonly SpecState[], actions: readonly ModelAction[]): InferredPaths {
@@ -88,7 +80,7 @@ export class StepSearch {
       if (this.strategy === "greedy") this.#open = [];
       for (const action of actions) this.#expand(at, action);
     }
-    const isIncomplete = this.#isFull || this.source.hasSkipped;
+    const isIncomplete = this.#isFull || this.#hasSkipped;
     const steps = this.#listStepsTo(ends);
     return {
       ends,
@@ -104,8 +96,8 @@ export class StepSearch {
 
   #expand(from: SpecState, narrowed: ModelAction): void {
     if (this.#isFull) return;
-    const action = this.model.actions[narrowed.index];
-    for (const [args, to] of this.source.listSteps(from, narrowed)) {
+    const action = this.states.model.actions[narrowed.index];
+    for (const [args, to] of this.#listAllowedSteps(from, narrowed)) {
       if (to === from) continue;
       if (!this.#incoming.has(to)) {
         this.#incoming.set(to, []);
@@ -113,6 +105,25 @@ export class StepSearch {
       }
       this.#incoming.get(to)!.push({ action, args, from, to });
       if (this.strategy === "greedy" || this.#isFull) return;
+    }
+  }
+
+  /** Lists the steps of an action that may be a part of the change. */
+  *#listAllowedSteps(from: SpecState, narrowed: ModelAction): Iterable<[Arguments, SpecState]> {
+    if (!hasFewArguments(narrowed)) {
+      this.#hasSkipped = true;
+      return;
+    }
+    const { model } = this.states;
+    const action = model.actions[narrowed.index];
+    for (const args of listArguments(model, narrowed, from.state)) {
+      if (++this.#tries > MAX_TRIES) return;
+      if (!isActionEnabled(model, action, from.state, args)) continue;
+      const next = applyWithinBounds(model, action, from.state, args);
+      if (next === undefined || next === from.state) continue;
+      if (!this.change.allows(from.state, next)) continue;
+      getAudit(model).checkReportedAction(action, () => from.state, args);
+      yield [args, this.states.intern(next)];
     }
   }
 
@@ -130,3 +141,18 @@ export class StepSearch {
     return path;
   }
 }
+
+/** The search tries steps that the code never took, so it is no error if one overflows a type. */
+const applyWithinBounds = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+  args: Arguments,
+): PlainState | undefined => {
+  try {
+    return applyAction(model, action, state, args);
+  } catch (error) {
+    if (isCausedByBound(error)) return undefined;
+    throw error;
+  }
+};

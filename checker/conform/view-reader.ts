@@ -24,8 +24,6 @@ export class ViewReader {
   readonly #changed = new Set<StatePart>();
   /** The parts of the state that the views do not show. The first view fills this. */
   readonly unobservedParts: StatePart[] = [];
-  /** Whether the views leave out a network, which is not the same as listing it as `unobserved`. */
-  omitsNetwork = false;
 
   constructor(model: Model, names: IdNames) {
     this.#model = model;
@@ -88,10 +86,9 @@ export class ViewReader {
       for (const [i, name] of names.entries()) {
         const [, field] = part.parts[i];
         if (name in input) readers[i](input[name], leaves);
-        else if (part.path === "" && field.schema.kind === "network") {
-          this.omitsNetwork = true;
+        else if (part.path === "" && field.schema.kind === "network")
           readers[i](unobserved, leaves);
-        } else throw createMissingError(field);
+        else throw createMissingError(field);
       }
     };
   }

@@ -10,6 +10,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { realClock, sleep } from "../../platform/runtime.ts";
 import { type ClientOperation, findHistoryViolation } from "./histories.ts";
 import { createProcessCluster } from "./process-cluster.ts";
+import { describeNoSuccess } from "./row-results.ts";
 import { listNodes, type ProtocolChecks, type SimulatedRow } from "./trials.ts";
 
 export interface ProcessesRow<W extends Schema>
@@ -114,7 +115,9 @@ export const runProcessesRow = async <State>(
       if (failure !== undefined) return failure;
       await cluster.start(victims);
     }
-    return (await runRound([])) ?? findHistoryViolation(history, model);
+    const failure = (await runRound([])) ?? findHistoryViolation(history, model);
+    const resultTypes = new Set(history.flatMap(({ result }) => result?.type ?? []));
+    return failure ?? describeNoSuccess(protocol.schema, resultTypes, model);
   } finally {
     await cluster.close();
   }

@@ -1,5 +1,5 @@
-// The results that the clients of a simulated row get: which of them are no progress, and which
-// never occur. A service that answers `notLeader` for ever replies promptly, and is linearizable.
+// The results that the clients of a row get: which of them are no progress, and which never
+// occur. A service that answers `notLeader` for ever replies promptly, and is linearizable.
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { Failures, Workload } from "../../../impl/runtime/simulator/simulation.ts";
@@ -46,15 +46,44 @@ export const validateFailures = (failures: Failures<never> | undefined, schema: 
       );
 };
 
-/** Lists the types of result that no client got, except for those that mean no success anyway. */
+/**
+ * Whether the model predicts no result at all. A protocol that is not linearizable, such as gossip,
+ * lists all its results under `open`, and is checked by `findViolation` instead.
+ */
+export const predictsNothing = (schema: Schema, model: Model<unknown>): boolean =>
+  Object.keys(schema.results).every((type) =>
+    ["refused", model.open, model.undone].flat().includes(type),
+  );
+
+/** Lists the types of result that mean success. */
+const listSuccesses = (
+  schema: Schema,
+  model: Model<unknown> | undefined,
+  failures: Failures<never> | undefined,
+): string[] => {
+  const open = model && !predictsNothing(schema, model) ? model.open : [];
+  const others = ["refused", open, model?.undone, failures?.results].flat();
+  return Object.keys(schema.results).filter((type) => !others.includes(type));
+};
+
+/** Lists the types of result that mean success, but that no client got. */
 export const listMissingResults = (
   schema: Schema,
   received: ReadonlySet<string>,
   model: Model<unknown> | undefined,
   failures: Failures<never> | undefined,
-): string[] => {
-  const unwanted = ["refused", model?.open, model?.undone, failures?.results].flat();
-  return Object.keys(schema.results).filter(
-    (type) => !received.has(type) && !unwanted.includes(type),
-  );
+): string[] => listSuccesses(schema, model, failures).filter((type) => !received.has(type));
+
+/** Returns the failure of a row in which no command succeeded. Any model allows such a history. */
+export const describeNoSuccess = (
+  schema: Schema,
+  received: ReadonlySet<string>,
+  model: Model<unknown> | undefined,
+  failures?: Failures<never>,
+): string | undefined => {
+  const successes = listSuccesses(schema, model, failures);
+  // A protocol may have no such result, as when its commands get no reply by design.
+  if (successes.length === 0 || successes.some((type) => received.has(type))) return undefined;
+  const got = received.size === 0 ? "no reply" : `only ${[...received].sort().join(", ")}`;
+  return `no command succeeded in any run of this row: clients got ${got}.\nUnless the code is wrong, give the row the requests, nodes or timers with which a client can get ${successes.join(" or ")}.`;
 };

@@ -26,6 +26,7 @@ import { isBound, type MessageRow, MessageRun, type RunFailure } from "./message
 import type { ViewSpec } from "./row-spec.ts";
 import { takeSecondRun } from "./second-run.ts";
 import type { RandomRuns } from "./simulated-spec.ts";
+import { SECOND_RUN } from "./trials.ts";
 import { createClusterReader } from "./view-mapping.ts";
 
 /** Shrinking stops after this many steps, or this much work in evaluations of a guard. */
@@ -33,8 +34,6 @@ const MAX_SHRINK_STEPS = 30_000;
 const MAX_SHRINK_WORK = 1_500_000;
 /** So many runs are searched for an invariant that a divergence goes on to break. */
 const MAX_CONSEQUENCE_SEEDS = 5;
-
-const SECOND_RUN = "the seed's second run, which is longer and looks for stalls";
 
 export interface MessageOptions {
   /** The table's `message`. */
@@ -270,10 +269,10 @@ const findGaps = (
       .filter((action) => !taken.has(action.name) && !moves.isNetworkFault(action))
       .map(({ name }) => name),
     notObserved: gaps.notObserved.filter((name) => !isNetwork(name)),
+    notCompared: skipReason ? { steps: skippedSteps, totalSteps, reason: skipReason } : undefined,
     messages: {
       resent: [...resent],
       reordered: [...reordered],
-      notCompared: skipReason ? { steps: skippedSteps, totalSteps, reason: skipReason } : undefined,
       uncheckedInvariants: [...unchecked],
       neededFields,
       mayNeedMemory: !showsMemory() && !neededFields.every(isNetwork),

@@ -2,13 +2,11 @@
 //
 // A mutant of the catalogue that weakens a guard plays the faulty code. Its counterexample has a
 // step that the real spec forbids, so the reference engine can tell which conditions are broken.
-// Inference starts before that step, and sees the states without their networks, as in a table's
-// view. If the step only sends a message, the run diverges later, at a step that needs the message.
-import { Approximation } from "../../../checker/conform/approximation.ts";
+// Inference starts before that step, and sees the whole states.
 import type { Divergence } from "../../../checker/conform/divergence.ts";
 import { explainDivergence } from "../../../checker/conform/explain-divergence.ts";
 import { Inference } from "../../../checker/conform/hints.ts";
-import { EMPTY_VIEW, getStateParts, Tracker } from "../../../checker/conform/tracker.ts";
+import { EMPTY_VIEW, Tracker } from "../../../checker/conform/tracker.ts";
 import { argumentsFromJson, stateFromJson } from "../../../checker/model/semantics/json.ts";
 import { findFailedCondition } from "../../../checker/model/semantics/step.ts";
 import type { PlainState } from "../../../checker/model/state/plain-state.ts";
@@ -20,13 +18,13 @@ import { checkQuickly } from "../../support/check-quickly.ts";
 const MAX_STATES = 20_000;
 
 export interface Blame {
-  /** Such as `vote.notVoted`, or `the message of commit`. */
+  /** Such as `vote.notVoted`. */
   readonly cause: string;
   /** What the report names first, in the same form. */
   readonly blamed: string;
 }
 
-/** Returns undefined if no short search breaks a guard, or if the cause of the divergence is not known. */
+/** Returns undefined if no short search breaks a guard, or if inference explains its step. */
 export const findBlame = async (mutant: Mutant<AnySpec>): Promise<Blame | undefined> => {
   const { violations } = await checkQuickly(mutant, {
     properties: [mutant.breaks],
@@ -48,42 +46,27 @@ export const findBlame = async (mutant: Mutant<AnySpec>): Promise<Blame | undefi
     return { action, failed: findFailedCondition(model, action, states[i], args) };
   });
   const first = steps.findIndex(({ failed }) => failed);
-  const divergence = first < 0 ? undefined : followViews(tracker, states.slice(first));
+  const divergence = first < 0 ? undefined : followStep(tracker, states[first], states[first + 1]);
   if (divergence === undefined) return undefined;
-  const { action, failed } = steps[first + divergence.omitted];
-  const blamed = nameFirstCause(divergence);
-  if (failed) return { cause: `${action.name}.${failed.name ?? "guard"}`, blamed };
-  const takesMessage = action.parameters.some(({ source }) => source.kind === "drawn");
-  return takesMessage ? { cause: `the message of ${action.name}`, blamed } : undefined;
+  const { action, failed } = steps[first];
+  return { cause: `${action.name}.${failed?.name ?? "guard"}`, blamed: nameFirstCause(divergence) };
 };
 
-const followViews = (tracker: Tracker, [initial, ...later]: readonly PlainState[]) => {
-  const { model } = tracker;
-  const parts = getStateParts(model).parts.map(([, part]) => part);
-  const networks = parts.filter(({ schema }) => schema.kind === "network");
-  const shown = parts.filter((part) => !networks.includes(part));
-  const approximation = networks.length > 0 ? new Approximation(model, networks) : undefined;
-  if (approximation) approximation.isThorough = true;
-  const hints = tracker.parseHints(new Inference([], !approximation, { approximation }), "");
-  let start = tracker.resumeAt(initial);
-  for (const [omitted, state] of later.entries()) {
-    const view = Object.fromEntries(shown.map(({ path }) => [path, state[path]]));
-    const observed = tracker.internStep(hints, EMPTY_VIEW, tracker.internView(view, ""));
-    const outcome = tracker.advance(start, observed);
-    const steps = [{ action: "sync", args: {}, observed }];
-    if (outcome.kind === "none")
-      return explainDivergence(tracker, { omitted, first: EMPTY_VIEW, start, steps }, outcome);
-    if (outcome.kind !== "matched") break;
-    start = outcome.to;
-  }
-  return undefined;
+const followStep = (tracker: Tracker, before: PlainState, after: PlainState) => {
+  const hints = tracker.parseHints(new Inference([], true), "");
+  const start = tracker.resumeAt(before);
+  const observed = tracker.internStep(hints, EMPTY_VIEW, tracker.internView({ ...after }, ""));
+  const outcome = tracker.advance(start, observed);
+  const steps = [{ action: "sync", args: {}, observed }];
+  return outcome.kind === "none"
+    ? explainDivergence(tracker, { omitted: 0, first: EMPTY_VIEW, start, steps }, outcome)
+    : undefined;
 };
 
 const nameFirstCause = (divergence: Divergence): string => {
   const lines = formatReasons(divergence, EMPTY_CONFORMANCE_CONTEXT);
   const line = lines.find((one) => !one.startsWith("no step")) ?? "nothing";
   const [action] = line.split("(");
-  if (line.includes("cannot have sent")) return `the message of ${action}`;
   const disabled = / is disabled: (?:(\w+): )?/.exec(line);
   return disabled ? `${action}.${disabled[1] ?? "guard"}` : line;
 };

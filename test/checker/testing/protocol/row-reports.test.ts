@@ -1,7 +1,7 @@
 // A row that diverges must name the condition that the code broke, and explain only one run.
 import { expect, test } from "vitest";
 import { natural, protocol, schema, z } from "../../../../impl/entries/kit.ts";
-import { range, sentMessages, setOf, spec, subsets } from "../../../../specs/language/index.ts";
+import { range, setOf, spec, subsets } from "../../../../specs/language/index.ts";
 import { createShopTable } from "./messages/shop.ts";
 import { runTable } from "./tables.ts";
 
@@ -105,16 +105,13 @@ test.each([
     ).rejects.toThrow(/the spec has 0\n +vote.* is disabled: trusted/),
 );
 
-test.each([
-  ["a whole view", {}, {}],
-  ["a view without the network", { sent: sentMessages({ Note: {} }) }, { sent: [] }],
-])("a simulated row with %s explains only the shrunk run", async (_, network, empty) => {
+test("a simulated row explains only the shrunk run", async () => {
   let explanations = 0;
   const counter = () =>
     spec({
       name: "counter",
-      state: { count: range(0, 50), ...(network as object) },
-      init: { count: 0, ...(empty as object) },
+      state: { count: range(0, 50) },
+      init: { count: 0 },
       actions: { add: { guard: { small: (s) => s.count < 4 }, effect: (s) => void s.count++ } },
       reasons: { add: { small: () => `explanation ${++explanations}` } },
     });

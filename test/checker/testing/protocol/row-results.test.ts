@@ -72,8 +72,36 @@ const refusesAll = mutate(service, {
   serve: { write: (node, _, request) => node.reply(request, { type: "notLeader" }) },
 });
 
-test("a row names the result that no client got", async () =>
-  expect(await runRow(refusesAll, { seeds: 1 })).toEqual(["  never replied  written"]));
+const NO_SUCCESS = /^no command succeeded .* only notLeader\.\n.* can get written\.$/;
+
+test("a simulated row in which nothing succeeds fails, and names the result to reach", () =>
+  expect(runRow(refusesAll, { seeds: 1 })).rejects.toThrow(NO_SUCCESS));
+
+test("an explored row fails unless a command succeeds in some interleaving", async () => {
+  const explored = { one: { nodes: 3, requests: [[1, next(undefined, 0)]], timers: 1 } };
+  await expect(runTable({ protocol: refusesAll, model, explored })).rejects.toThrow(NO_SUCCESS);
+  await expect(runTable({ protocol: service, model, explored })).resolves.toBeDefined();
+});
+
+test("a result that leaves the outcome open is no success", () =>
+  expect(
+    runTable({
+      protocol: refusesAll,
+      model: { ...model, open: ["notLeader"], undone: [] },
+      simulated: { nodes: 3, seeds: 1, next },
+    }),
+  ).rejects.toThrow(NO_SUCCESS));
+
+test("with a model that leaves every result open, any reply is a success, and the pass says so", async () =>
+  expect(
+    await runTable({
+      protocol: refusesAll,
+      model: { ...model, open: ["written", "notLeader"], undone: [] },
+      simulated: { nodes: 3, seeds: 1, next },
+    }),
+  ).toEqual([
+    expect.stringMatching(/never replied +written\n +replies +not checked: the model lists/),
+  ]));
 
 test("a row with failures passes quietly while a faulty leader keeps sending heartbeats", async () =>
   expect(await runRow(service, { failures })).toEqual([]));
@@ -93,10 +121,11 @@ test("clients back off from a cluster that refuses everything", async () => {
   expect(requests).toBeLessThan(500);
 });
 
-test("a command for which getKind returns nothing may fail for ever", async () =>
-  expect(
-    await runRow(refusesAll, { seeds: 1, failures: { ...failures, getKind: () => undefined } }),
-  ).toEqual(["  never replied  written"]));
+test("a command for which getKind returns nothing may fail for ever", async () => {
+  const neverSuspects = mutate(service, { expire: { suspect: () => {} } });
+  const getKind = () => undefined;
+  expect(await runRow(neverSuspects, { failures: { ...failures, getKind } })).toEqual([]);
+});
 
 test.each([
   ['as in { results: ["notLeader"] }', ["notLeader"]],

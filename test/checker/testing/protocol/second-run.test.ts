@@ -1,5 +1,5 @@
-// The second run of a seed, which looks for stalls, is compared with the spec too. Here each node
-// counts its requests, and the counts get high only in that run.
+// The second run of a seed, which looks for stalls, is compared with the spec and the model too. Here
+// each node counts its requests, and the counts get high only in that run.
 import { describe, expect, test } from "vitest";
 import { natural, protocol, schema, z } from "../../../../impl/entries/kit.ts";
 
@@ -47,12 +47,12 @@ const counterSchema = schema({
   config: {},
   messages: { Counted: { label: z.string() } },
   records: { Count: { count: natural } },
-  commands: { add: {} },
-  results: { done: {}, busy: {} },
+  commands: { add: { node: z.string().optional() } },
+  results: { done: { count: natural }, busy: {} },
   timers: {},
 });
 
-const createCounter = (bug?: "wraps around" | "gets stuck") =>
+const createCounter = (bug?: "wraps around" | "gets stuck" | "replies wrongly") =>
   protocol(
     { name: "counter", version: 1, schema: counterSchema },
     {
@@ -66,7 +66,10 @@ const createCounter = (bug?: "wraps around" | "gets stuck") =>
           const next = bug === "wraps around" && count === LOW ? 0 : count + 1;
           node.append({ type: "Count", count: next });
           if (node.self === "a") node.send("b", { type: "Counted", label: `label${count + 1}` });
-          node.reply(request, { type: "done" });
+          node.reply(request, {
+            type: "done",
+            count: bug === "replies wrongly" ? count % LOW : count,
+          });
         },
       },
       receive: { Counted: () => {} },
@@ -142,8 +145,63 @@ test("a stall in the part that is not compared still fails the row", async () =>
   expect(await findFailure(createTable({ count: LOW }, "gets stuck"))).toMatch(/^seed 0: .*busy/s);
 });
 
-test("a table without `message` says that it has not compared the second run", async () => {
-  expect(await runForText({ ...createTable(), message: undefined })).toMatch(
-    /not compared +each seed's second run/,
-  );
+describe("a row whose spec has no network", () => {
+  const plainSpec = (limits: { count: number }) => {
+    const Node = oneOf("a", "b", "c");
+    return spec({
+      name: "counter",
+      state: { count: mapOf(Node, range(0, limits.count)) },
+      init: { count: 0 },
+      actions: { add: { params: { n: Node }, effect: (s, { n }) => void s.count[n]++ } },
+    });
+  };
+  const createPlainTable = (...options: Parameters<typeof createTable>) => {
+    const { protocol, simulated } = createTable(...options);
+    const view = ({ disks }: { disks: Disks }) => ({ count: (n: string) => disks[n].count });
+    return { protocol, spec: plainSpec, view, simulated: { ...simulated, faults: { pauses: 0 } } };
+  };
+
+  test("diverges at a wrong step that only the second run reaches", async () =>
+    expect(await findFailure(createPlainTable({}, "wraps around"))).toMatch(
+      /^seed 0 diverges from counter\S* in the seed's second run.*explains count\[.\]: observed 0/s,
+    ));
+
+  test("passes correct code, with a share only if that run outgrows the constants", async () => {
+    expect(await runForText(createPlainTable())).not.toContain("not compared");
+    expect(await runForText(createPlainTable({ count: LOW }))).toMatch(
+      /not compared +\d+ of \d+ steps .*\n +seed 0: count\[.\] is 41, outside/,
+    );
+  });
+
+  test("fails by a stall in the part that is not compared", async () =>
+    expect(await findFailure(createPlainTable({ count: LOW }, "gets stuck"))).toMatch(
+      /^seed 0: .*busy/s,
+    ));
+});
+
+describe("the replies of a second run", () => {
+  const model = {
+    initial: 0,
+    apply: (count: number) => ({ state: count + 1, result: { type: "done", count } }),
+    open: [],
+    undone: ["busy"],
+    partOf: ({ node }: { node: string }) => node,
+  };
+  const createModelTable = (bug?: "replies wrongly") => {
+    const { protocol, simulated } = createTable({}, bug);
+    const next = (draw: { choose(count: number): number }) => ({
+      type: "add",
+      node: "abc"[draw.choose(3)],
+    });
+    const to = ({ node }: { node: string }) => node;
+    return { protocol, model, simulated: { ...simulated, constants: undefined, next, to } };
+  };
+
+  test("fail the row if they do not fit the model", async () =>
+    expect(await findFailure(createModelTable("replies wrongly"))).toMatch(
+      /^seed 0: not linearizable.*found in the seed's second run/s,
+    ));
+
+  test("pass quietly if they do", async () =>
+    expect(await runTable(createModelTable())).toEqual([]));
 });

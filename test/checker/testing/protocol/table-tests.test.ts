@@ -47,9 +47,12 @@ const run = async (changes: object): Promise<string[]> => {
   return tests.map(({ name }) => name);
 };
 
-test("a mutant that never replies violates no safety property, so only a tour finds it", async () => {
-  expect(await run({ mutants: { silent: { mistake: silent, foundBy: ["toured"] } } })).toEqual([
-    "explored: one",
+test("a list in foundBy tries every mode, and each must agree with it", async () => {
+  // Without requests, the explored row reaches no bug.
+  const explored = { idle: { nodes: 2, requests: [] } };
+  const mutants = { silent: { mistake: silent, foundBy: ["toured"] } };
+  expect(await run({ explored, mutants })).toEqual([
+    "explored: idle (not compared with the spec)",
     "toured: one",
     "explored misses the mistake: silent",
     "toured finds the mistake: silent",
@@ -66,7 +69,11 @@ test.each([
 });
 
 test.each([
-  ["never happen: finish", { protocol: mutate(casPaxos, silent) }],
+  [
+    "no command succeeded in any run of this row: clients got no reply",
+    { protocol: mutate(casPaxos, silent) },
+  ],
+  ["never happen: finish", { protocol: mutate(casPaxos, silent), explored: {} }],
   ["diverges", { protocol: mutate(casPaxos, early), toured: {} }],
   ["diverges", { protocol: mutate(casPaxos, early), explored: {} }],
   [

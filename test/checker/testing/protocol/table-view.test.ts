@@ -265,6 +265,15 @@ test.each([
   ["view: count[b] is missing", { view: () => ({ count: { a: 0 }, told: unobserved }) }],
   ['has no key "c"', { view: () => ({ count: { a: 0, b: 0, c: 0 }, told: unobserved }) }],
   ["count[a]: expected", { view: () => ({ count: () => "0", told: unobserved }) }],
+  [
+    "reads `memory`, which only a simulated row of a table with `message` has",
+    {
+      view: (({ memory }) => ({
+        count: (n) => memory[n].count,
+        told: unobserved,
+      })) satisfies CounterView,
+    },
+  ],
   ["returned a promise", { view: async () => ({}) }],
   ["view never changed", { view: () => ({ count: () => 0, told: () => false }) }],
   [

@@ -116,11 +116,18 @@ export const table: Table<typeof protocol.schema, Site, Balances, Constants, Com
       ],
       large: true,
     },
-    "an overdraft": { nodes: 3, requests: [[0, overdraft]] },
+    "an overdraft": {
+      nodes: 3,
+      requests: [
+        [0, overdraft],
+        [1, balance("b")],
+      ],
+    },
     "work without a resource manager": {
       nodes: 3,
       requests: [
         [0, { ...withinOneStore, type: "transaction", work: [{ store: "b", work: "order" }] }],
+        [1, balance("b")],
       ],
     },
     ...forEachVariant((presumed) => ({

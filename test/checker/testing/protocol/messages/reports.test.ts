@@ -138,17 +138,17 @@ describe("a run that cannot be followed is inconclusive", () => {
       /Leave network out of the view/,
     ));
 
-  test("if the view reads memory, but the table has no message", () =>
+  test("if the table has no message", () =>
     expectRefusal(
       { ...createLockTable("plain", { showsMemory: true }), message: undefined },
-      /reads `memory`, which only a simulated row of a table with `message` has/,
+      /has a network, but the table has no `message`/,
     ));
 
   test("if the view reads memory in an explored row of a table with message", () => {
     const explored = { small: { nodes: 2, constants: {}, requests: [[0, { type: "lock" }]] } };
     return expectRefusal(
       { ...createShopTable("plain", "lock"), explored },
-      /reads `memory`, which only a simulated row has. Move this row to a second table/,
+      /reads `memory`, which only a simulated row has. Remove this row's `constants`/,
     );
   });
 
