@@ -2,6 +2,7 @@
 // subset construction from automata theory, built lazily. Views, steps and sets are interned, so
 // that a step that was matched before costs only a lookup.
 
+import { listImplicitHandlers } from "../../specs/language/connections/breaks.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -306,12 +307,14 @@ export class Tracker {
       throw new SpecError(`maxHidden: expected a whole number, got ${maxHidden}.`);
     if (!(candidates >= 1))
       throw new SpecError(`candidates: expected a positive number, got ${candidates}.`);
-    const hiddenActions = hidden.map((name) =>
+    // Code cannot report an event of a connection that no action of the spec reacts to.
+    const implicit = listImplicitHandlers(this.model.spec);
+    const hiddenActions = [...new Set([...hidden, ...implicit])].map((name) =>
       this.hintParser.expectAction(String(name), "hidden"),
     );
     return {
       hidden: hiddenActions,
-      maxHidden: hiddenActions.length === 0 ? 0 : maxHidden,
+      maxHidden: (hidden.length === 0 ? 0 : maxHidden) + implicit.length,
       eager,
       maxCandidates: candidates,
     };

@@ -169,6 +169,7 @@ const mapActionCallbacks = (
   // What `running` and `breaks` add says which faults exist, and is no part of the design.
   const actions = mapValues(getWrittenActions(instance.spec), (action) => {
     if (!action || action.when === false) return action;
+    // The params of an event of `breaks` have a symbol, which only a spread keeps.
     const { guard, effect, params } = action;
     return {
       ...action,
@@ -176,7 +177,7 @@ const mapActionCallbacks = (
       ...(guard && {
         guard: typeof guard === "object" ? mapValues(guard, mapCallback) : mapCallback(guard),
       }),
-      ...(params && { params: mapValues(params, mapParam) }),
+      ...(params && { params: { ...params, ...mapValues(params, mapParam) } }),
     };
   });
   // Drop the address, or a worker thread could load the original module instead of this copy.

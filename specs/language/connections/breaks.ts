@@ -2,6 +2,7 @@
 // one a message takes, and compile-connections.ts turns both into a plain spec. followed-connections.ts builds the form of that
 // spec which real code is compared with.
 
+import { isGenerated } from "../generated.ts";
 import { markPartEffect } from "../process-metadata.ts";
 import { SpecError } from "../spec-error.ts";
 import { boolean, type Domain } from "../types/domain.ts";
@@ -97,6 +98,10 @@ export const createEventParams = ({ client, server }: ConnectionEnds<Untyped, Un
 
 /** Returns the event that an action reacts to, if any. */
 export const getConnectionEvent = (action: unknown): ConnectionEvent | undefined => (action as Untyped)?.params?.[EVENT];
+
+/** Lists the actions that `breaks` has added for the events that the author's actions leave alone. */
+export const listImplicitHandlers = ({ actions }: Untyped): string[] =>
+  Object.keys(actions).filter((name) => isGenerated(actions[name]) && getConnectionEvent(actions[name]) !== undefined);
 
 /** Returns the parameter of an event that holds the end which learns of it. */
 export const getLearningEnd = (event: ConnectionEvent): "client" | "server" =>

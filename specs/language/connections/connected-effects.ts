@@ -25,7 +25,7 @@ const interceptReads = (part: Untyped, getMember: (name: PropertyKey) => unknown
       get: (_, name) => getMember(name),
       set: (_, name, value) => Reflect.set(part, name, value),
       deleteProperty: (_, name) => Reflect.deleteProperty(part, name),
-      has: (_, name) => name === CONNECTED || name in part,
+      has: (_, name) => name in part,
       ownKeys: () => Reflect.ownKeys(part),
       getPrototypeOf: () => Reflect.getPrototypeOf(part),
       getOwnPropertyDescriptor: (_, name) =>
@@ -85,11 +85,12 @@ export const connectEffect = (
 ): ConnectedEffect => {
   const connected: ConnectedEffect = (s, args, onVanished) => {
     // The effect of a mutant or a variant may call the one that it replaces.
-    if (CONNECTED in s) return effect(s, args);
+    if (s[CONNECTED] === true) return effect(s, args);
     step?.take(connections, s, args);
     // An effect can only stop the processes of a map that it touches, so the others are not read.
     const runningBefore = new Map<Processes, unknown[]>();
     const view = interceptReads(s, (name) => {
+      if (name === CONNECTED) return true;
       if (name === connections.networkVariable) return connectNetwork(connections, s, onVanished);
       const processes = stoppable.find(({ variable }) => variable === name);
       if (processes !== undefined && !runningBefore.has(processes)) runningBefore.set(processes, listRunning(processes, s));

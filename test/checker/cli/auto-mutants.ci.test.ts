@@ -328,3 +328,20 @@ export const majority = instance(replicate, { needed: 2 }, { deadlockAllowed: "i
   expect(runningLine).toBeGreaterThan(0);
   expect(mutants.map(({ line }) => line)).not.toContain(runningLine);
 });
+
+test("mutants --auto keeps the connections of a spec with breaks", async () => {
+  const language = "specs/language/index.ts";
+  const source = readFileSync(
+    new URL("../../language/connections/feed.ts", import.meta.url),
+    "utf8",
+  );
+  write(
+    "breaks/feed.ts",
+    `${source.replace(`../../../${language}`, built(language))}
+import { instance } from "${built(language)}";
+export const two = instance(feed, { events: 2, checksSocket: true });`,
+  );
+  const { mutants } = await runAutoMutants("./breaks/feed.ts", "--random-time", "0");
+  const ofDetach = mutants.filter(({ original }) => original === "replaced");
+  expect(ofDetach.map(({ outcome }) => outcome)).toContain("killed");
+});

@@ -1,6 +1,6 @@
 // Tests that the checker's features work on a spec with `breaks`.
 import { describe, expect, test } from "vitest";
-import { check, checkMutant, simulate } from "../../../checker/index.ts";
+import { check, checkMutant, follow, simulate } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { getFollowedConnections } from "../../../specs/language/connections/followed-connections.ts";
 import { instance, mutant, range, refinement, spec } from "../../../specs/language/index.ts";
@@ -32,6 +32,11 @@ describe("a check", () => {
       expect(await checkQuickly(design, { engine })).toMatchObject({ verdict: "verified", states });
     },
   );
+
+  test("with merged messages finds the bug, and proves the fix", async () => {
+    expect((await checkQuickly(bug, { engine: "merged" })).verdict).toBe("deadlocked");
+    expect((await checkQuickly(fix, { engine: "merged" })).verdict).toBe("verified");
+  });
 
   test("with symmetry counts two clients once in either order", async () => {
     const design = toInstance(chat({ clients: 2 }), { within: (s: Untyped) => s.network.size < 2 });
@@ -130,6 +135,48 @@ describe("a refinement", () => {
     const { clientClose: _client, serverClose: _server, ...actions } = design.actions;
     const deaf = toInstance(spec({ ...design, actions }));
     expect((await refine(design, deaf, identity)).verdict).toBe("verified");
+  });
+});
+
+describe("follow", () => {
+  const ends = { client: "client", server: "server" } as const;
+  const route = { from: "server", to: "client" } as const;
+  const connect = () => {
+    const run = follow(
+      feed,
+      { events: 2, checksSocket: true },
+      { hidden: ["socket"], onFailure: doNothing },
+    );
+    run.accept(ends);
+    run.resume(ends);
+    run.attach({ m: { type: "Resume", from: "client", to: "server", seen: 0 } });
+    run.push();
+    return run;
+  };
+
+  test("takes the events that no action reacts to by itself", () => {
+    const run = connect();
+    run.accept(ends);
+    expect(() => run.detach({ ...ends, replaced: true })).not.toThrow();
+  });
+
+  test("rejects a message of the old connection on the new one", () => {
+    const show = { m: { type: "Event", ...route, n: 1 } } as const;
+    expect(() => connect().show(show)).not.toThrow();
+    const run = connect();
+    run.accept(ends);
+    run.resume(ends);
+    expect(() => run.show(show)).toThrow("show");
+  });
+
+  test("opens a connection that the code does not report", () => {
+    const design: Untyped = chat();
+    const { accept: _accept, open: _open, ...actions } = design.actions;
+    const run: Untyped = follow(() => spec({ ...design, actions }), {}, { onFailure: doNothing });
+    run.up({ c: "client1", v: "server1", n: 1 });
+    expect(() =>
+      run.echo({ m: { type: "Up", from: "client1", to: "server1", n: 1 } }),
+    ).not.toThrow();
   });
 });
 
