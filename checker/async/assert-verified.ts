@@ -33,7 +33,8 @@ export const assertVerified = (
 /** Unobserved state is no sign of a mistake, so it gets one line and no warning. */
 const printCaveats = (result: ScenarioResult): void => {
   if (result.verdict !== "verified" || result.warnings !== undefined) {
-    console.warn(scenarioText(result));
+    // A test has no flag that would add the details, which help to explain a warning.
+    console.warn(scenarioText(result, { verbose: true }));
     return;
   }
   for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);

@@ -43,6 +43,12 @@ export const listSkippedByOptions = (
     if (getProgramChecks(model.spec).forbidden.length > 0)
       add("program", ["the checks of how the parts are used"], PROPERTIES_SELECTED);
   }
+  for (const { part } of evidence.hasCheckedDeadlines ? [] : getProgramChecks(model.spec).clocks)
+    add(
+      "program",
+      [`the check that no deadline of ${part} stops time forever`],
+      "it needs an exact search on one machine, with all properties and no symmetry",
+    );
   if (!model.deadlock)
     add("deadlock", ["the deadlock check"], explainAllowedDeadlock(model) ?? PROPERTIES_SELECTED);
   const unreached = (model.instance.options.optionalWitnesses ?? [])

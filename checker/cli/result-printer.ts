@@ -189,6 +189,7 @@ export class ResultPrinter {
     return {
       ...createStdoutContext(saved, instance, this.#run.cwd),
       hidden: this.#flags.hide ?? [],
+      isVerbose: this.#flags.verbose,
       hasSibling: hasSiblingIn(this.#listing.instances, instance),
     };
   }

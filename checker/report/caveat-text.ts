@@ -2,7 +2,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { Result } from "../result.ts";
 import { shortenActionLists } from "./action-lists.ts";
-import { describeSkippedChecks, isAboutSize } from "./skipped-text.ts";
+import { describeSkippedChecks } from "./skipped-text.ts";
 import { escapeControlCharacters, type Row } from "./text-layout.ts";
 
 /**
@@ -21,9 +21,7 @@ export const hasSiblingIn = (
   );
 
 export const buildAssumptionRows = ({ assumptions = [], actions }: Result): Row[] =>
-  assumptions
-    .filter((text) => !isAboutSize(text))
-    .map((text) => ["assumes", shortenActionLists(text, Object.keys(actions))]);
+  assumptions.map((text) => ["assumes", shortenActionLists(text, Object.keys(actions))]);
 
 /** Returns one row for all the checks that were skipped, or none. */
 export const buildSkippedRows = (result: Result, hasSibling = false): Row[] => {

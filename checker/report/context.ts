@@ -29,8 +29,12 @@ export interface ReportContext {
   readonly exemptWitnesses?: readonly string[];
   /** If the instance is a scenario, what makes it one. */
   readonly scenario?: string | undefined;
+  /** Whether the instance has the bound `within`. */
+  readonly hasWithin?: boolean;
   /** Set if the run checks another instance of the spec, so that no smaller one is asked for. */
   readonly hasSibling?: boolean;
+  /** Prints all that is known about a pass, in place of its summary. */
+  readonly isVerbose?: boolean | undefined;
   readonly findDefinition: DefinitionFinder;
   /** Describes what steps did with messages, where their changes do not show it. */
   readonly formatMessages?: (trace: Trace, hidden?: readonly string[]) => MessageLines;
@@ -79,6 +83,7 @@ export const createReportContext = (
     unnamedConstants: describeUnnamedConstants(instance),
     exemptWitnesses: listExemptWitnesses(instance.options),
     scenario: describeScenario(instance),
+    hasWithin: instance.options.within !== undefined,
     formatMessages: createMessageFormatter(instance),
     listRemedies: (trace) =>
       listPileUpRemedies(trace, () => buildModel(instance, undefined, false)),

@@ -1,4 +1,4 @@
-// Words the one `skipped` line of a result.
+// Words the one `skipped` line of a result, in full and as the summary in a pass.
 //
 // The result has a message for each check, of the form "WHAT, because WHY", and JSON prints those.
 // The line names the checks in everyday words, and gives each reason once:
@@ -7,24 +7,26 @@
 //                     the check that the spec can always finish, because only some properties were selected
 //     printed         the deadlock check and the check that the spec can always finish, because only
 //                     some properties were selected; omit --property
-import { SMALLER_INSTANCE_ADVICE } from "../check/self-checks.ts";
+
+import { FULL_AUDIT, SMALLER_INSTANCE_ADVICE } from "../check/self-checks.ts";
 import { MERGED_ENGINE_USED, PROPERTIES_SELECTED } from "../check/skipped-checks.ts";
-import type { Result } from "../result.ts";
+import type { Result, SkippedCheck } from "../result.ts";
 import { shortenActionLists } from "./action-lists.ts";
+import { formatCount, joinNames } from "./text-layout.ts";
 
 const BECAUSE = ", because ";
 const TOO_LARGE = "this instance is too large";
-const DOUBLE_CHECK = "a double check of the result";
 
 /** Replaces the terms that only a reader of the reference would know. */
 const PLAIN_NAMES = new Map([
-  ["a second search by the reference engine", DOUBLE_CHECK],
+  ["a second search by the reference engine", "an extra search by the reference engine"],
+  [FULL_AUDIT, "an extra audit of how ids are used"],
   ["the coverage notes", "the unused code check"],
   ["the network's overflow", "the network overflow check"],
 ]);
 
 /** Whether a message is about a self-check that the instance is too large for. */
-export const isAboutSize = (message: string): boolean => message.endsWith(SMALLER_INSTANCE_ADVICE);
+const isAboutSize = (message: string): boolean => message.endsWith(SMALLER_INSTANCE_ADVICE);
 
 /** Adds how to turn the checks on, unless the reason already says so. */
 const addAdvice = (reason: string, engine: Result["engine"]): string => {
@@ -44,34 +46,59 @@ const joinWithAnd = (checks: readonly string[]): string =>
     ? checks.join(" and ")
     : `${checks.slice(0, -1).join(", ")}, and ${checks.at(-1)}`;
 
-/** The audit looks for ids that are used as booleans. It shares its words with the second search. */
-const addFullAudit = (checks: readonly string[]): string[] => [
-  ...checks.filter((check) => check !== DOUBLE_CHECK),
-  checks.includes(DOUBLE_CHECK)
-    ? `${DOUBLE_CHECK} and of how ids are used`
-    : "a double check of how ids are used",
-];
+interface NamedCheck {
+  readonly check: SkippedCheck["check"];
+  readonly name: string;
+  /** It is "" if the message gives none. */
+  readonly reason: string;
+}
 
-/** Groups the skipped checks by their reason, which is "" if a message gives none. */
-const groupByReason = (result: Result): Map<string, string[]> => {
-  const { assumptions = [], skipped = [], engine, actions } = result;
-  // The full audit is recorded among the assumptions, and not among the skipped checks.
-  const isAuditSkipped = assumptions.some(isAboutSize);
-  const isTooLarge = isAuditSkipped || skipped.some(({ message }) => isAboutSize(message));
+const nameChecks = ({ skipped = [], engine, actions }: Result): NamedCheck[] => {
   // Unless the user has chosen the merged engine, it was the size that made the check merge messages.
-  const isMergedForSize = isTooLarge && engine !== "merged";
+  const isMergedForSize =
+    engine !== "merged" && skipped.some(({ message }) => isAboutSize(message));
+  return skipped.map(({ check, message }) => {
+    const [what] = message.split(BECAUSE);
+    const reason = message.slice(what.length + BECAUSE.length);
+    const isTooLarge = isAboutSize(message) || (isMergedForSize && reason === MERGED_ENGINE_USED);
+    const name = PLAIN_NAMES.get(what) ?? shortenActionLists(what, Object.keys(actions));
+    return { check, name, reason: isTooLarge ? TOO_LARGE : reason };
+  });
+};
+
+/** The checks that the instance is too large for come last. */
+const groupByReason = (result: Result): Map<string, string[]> => {
+  const isLast = ({ reason }: NamedCheck) => Number(reason === TOO_LARGE);
   const groups = new Map<string, string[]>();
-  const forSize: string[] = [];
-  for (const { message } of skipped) {
-    const [check] = message.split(BECAUSE);
-    const reason = message.slice(check.length + BECAUSE.length);
-    const name = PLAIN_NAMES.get(check) ?? shortenActionLists(check, Object.keys(actions));
-    if (isAboutSize(message) || (isMergedForSize && reason === MERGED_ENGINE_USED))
-      forSize.push(name);
-    else groups.set(reason, [...(groups.get(reason) ?? []), name]);
-  }
-  if (isTooLarge) groups.set(TOO_LARGE, isAuditSkipped ? addFullAudit(forSize) : forSize);
+  for (const { name, reason } of nameChecks(result).sort((a, b) => isLast(a) - isLast(b)))
+    groups.set(reason, [...(groups.get(reason) ?? []), name]);
   return groups;
+};
+
+/** These look for mistakes of the checker, or for odd code. They decide no property. */
+const EXTRA_CHECKS: readonly SkippedCheck["check"][] = ["second-opinion", "audit", "coverage"];
+
+/** Returns ever shorter wordings for a pass, or none if nothing was skipped. */
+export const summarizeSkippedChecks = (result: Result): string[] => {
+  const all = nameChecks(result);
+  // The check that a run can finish is the second half of the deadlock check.
+  const skipsDeadlock = all.some(({ check }) => check === "deadlock");
+  const checks = all.filter(({ check }) => check !== "finish" || !skipsDeadlock);
+  if (checks.length === 0) return [];
+  const isCounted = ({ check, reason }: NamedCheck) => reason === TOO_LARGE && check !== "finish";
+  const counted = checks.filter(isCounted);
+  const areExtra = counted.every(({ check }) => EXTRA_CHECKS.includes(check));
+  const count = formatCount(counted.length, areExtra ? "extra audit" : "check");
+  const forSize = `${count} that ${counted.length === 1 ? "needs" : "need"} a smaller instance`;
+  const named = checks.filter((one) => !isCounted(one)).map(({ name }) => name);
+  const total = formatCount(checks.length, "check");
+  return [
+    ...(named.length === 0 && areExtra ? [`${forSize}; every property was checked in full`] : []),
+    [joinNames(named), counted.length > 0 ? forSize : ""].filter(Boolean).join(", and "),
+    ...(counted.length > 0 ? [joinNames([...named, count])] : []),
+    `${total}, which --verbose names`,
+    total,
+  ];
 };
 
 /**

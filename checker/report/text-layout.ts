@@ -5,11 +5,11 @@ import type { Colors } from "./colors.ts";
 export type Row = readonly [label: string, text: string | undefined];
 
 /** Aligns rows in two columns, with dimmed labels. A multi-line text stays in its column. */
-export const formatRows = (rows: readonly Row[], colors: Colors): string[] => {
+export const formatRows = (rows: readonly Row[], colors: Colors, minLabelWidth = 7): string[] => {
   const shown = rows.filter(
     (row): row is readonly [string, string] => row[1] !== undefined && row[1] !== "",
   );
-  const width = Math.max(...shown.map(([label]) => label.length), 7);
+  const width = Math.max(...shown.map(([label]) => label.length), minLabelWidth);
   return shown.flatMap(([label, text]) =>
     text
       .split("\n")
@@ -18,6 +18,25 @@ export const formatRows = (rows: readonly Row[], colors: Colors): string[] => {
       ),
   );
 };
+
+/** A label, and ever shorter texts for it. Without any, the row is omitted. */
+export type Wordings = readonly [label: string, texts: readonly string[]];
+
+const MAX_COLUMNS = 100;
+
+/** Gives each row its longest text that fits on one line, or else its last. */
+export const fitRows = (rows: readonly Wordings[]): Row[] => {
+  const shown = rows.filter(([, texts]) => texts.length > 0);
+  const room = MAX_COLUMNS - Math.max(...shown.map(([label]) => `  ${label}  `.length));
+  return shown.map(([label, texts]) => {
+    const escaped = texts.map(escapeControlCharacters);
+    return [label, escaped.find((text) => text.length <= room) ?? escaped.at(-1)];
+  });
+};
+
+/** For example "a, b and c". */
+export const joinNames = (names: readonly string[]): string =>
+  names.length <= 1 ? names.join() : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 
 export const indent = (lines: readonly string[], spaces: number): string[] =>
   lines.map((line) => `${" ".repeat(spaces)}${line}`);

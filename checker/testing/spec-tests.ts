@@ -8,7 +8,6 @@ import { FAILING_VERDICTS } from "../check/verdict.ts";
 import { listInstances } from "../loader/exported-instances.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
-import { hasSiblingIn } from "../report/caveat-text.ts";
 import { listMergedAdvice } from "../report/merged-text.ts";
 import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
@@ -90,9 +89,7 @@ export const buildSpecTests = (
   const getResult = (instance: AnyInstance): Promise<Result> => {
     const result =
       checked.get(instance) ??
-      withTimeLimit(instance, (signal) =>
-        checkToCompletion(instance, signal, hasSiblingIn(instances, instance)),
-      );
+      withTimeLimit(instance, (signal) => checkToCompletion(instance, signal));
     checked.set(instance, result);
     return result;
   };
@@ -149,14 +146,10 @@ const listScenarios = (module: object): Map<ScenarioDefinition, string> =>
     ),
   );
 
-const checkToCompletion = async (
-  instance: AnyInstance,
-  signal: AbortSignal,
-  hasSibling: boolean,
-): Promise<Result> => {
+const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Promise<Result> => {
   const result = await check(instance, { signal, onProgress: createProgressLogger(instance) });
   if (result.stoppedBy === "interrupted") assertRecorded(result);
-  printCaveats(result, hasSibling);
+  printCaveats(result);
   return result;
 };
 

@@ -2,27 +2,31 @@
 import { expect, test } from "vitest";
 import { blocksOf } from "./pages.ts";
 
-const PASS = /^\S.*\n(?: .*\n)+verified /gm;
+const MAX_ROWS = 3;
+const MAX_COLUMNS = 100;
 
-/** The rows that say what was checked. Every other line counts, even one that the author chose. */
-const FINDINGS = /^ {2}(holds|reached|witness|bounds|request|wrote|cut off) {2}.*\n( {3}.*\n)*/gm;
+/** Returns the rows of each pass in a command's output. `--verbose` asks for more than a summary. */
+const listPasses = (session: string): string[][] =>
+  session
+    .split(/^(?=\$ )/m)
+    .filter((command) => !/^.* --verbose/.test(command))
+    .flatMap((command) => [...command.matchAll(/^\S.*\n((?: .*\n)+)verified /gm)])
+    .map(([, rows]) => rows.trimEnd().split("\n"));
 
-const countRemarks = (pass: string): number =>
-  pass.replace(FINDINGS, "").match(/^ /gm)?.length ?? 0;
+const isTooLong = (rows: readonly string[]): boolean =>
+  rows.filter((row) => !row.startsWith("  never taken  ")).length > MAX_ROWS ||
+  rows.some((row) => row.length > MAX_COLUMNS);
 
-const passes = blocksOf("console").flatMap(({ text }) => text.match(PASS) ?? []);
+test.for([
+  ["  holds  a\n  if     b\n  up to  c\n  never taken  d\n", false],
+  ["  holds  a\n  if     b\n         c\n  warning  d\n", true],
+  [`  holds  ${"a".repeat(92)}\n`, true],
+] as const)("the rows %j are too long: %s", ([rows, expected]) =>
+  expect(listPasses(`$ check\nlock/2\n${rows}verified `).map(isTooLong)).toEqual([expected]),
+);
 
-test("each line of an assumption or a warning is counted", () => {
-  const rows = "  holds    a,\n           b\n  assumes  c\n           d\n  warning  e\n";
-  expect(countRemarks(`lock/2\n${rows}verified `)).toBe(3);
-});
-
-test("the manual's median pass has at most one line of assumptions or advice", () => {
+test("no pass in the manual has more than three rows, or a row of more than 100 columns", () => {
+  const passes = blocksOf("console").flatMap(({ text }) => listPasses(text));
   expect(passes.length).toBeGreaterThanOrEqual(8);
-  const counts = passes.map(countRemarks).sort((a, b) => a - b);
-  expect(counts[Math.floor(counts.length / 2)]).toBeLessThanOrEqual(1);
-});
-
-test("no pass in the manual has more than three such lines", () => {
-  expect(passes.filter((pass) => countRemarks(pass) > 3)).toEqual([]);
+  expect(passes.filter(isTooLong)).toEqual([]);
 });

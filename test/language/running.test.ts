@@ -20,6 +20,7 @@ import {
   unordered,
 } from "../../specs/language/index.ts";
 import { checkQuickly } from "../support/check-quickly.ts";
+import { formatVerbose } from "../support/result-details.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { replicate } from "./replicate.ts";
 
@@ -409,7 +410,9 @@ describe("running", () => {
       actions: { ...design.actions, crash: neverCrashes },
     } as Untyped);
     expect((await check(toInstance(calm))).strength?.guardsAlwaysTrue).toEqual([]);
-    expect(resultText(await check(toInstance(design)))).toMatch(/must happen \(.*networkDiscards/);
+    expect(formatVerbose(await check(toInstance(design)))).toMatch(
+      /must happen \(.*networkDiscards/,
+    );
   });
 
   test("rejects an action that was added without spec()", async () => {

@@ -107,7 +107,7 @@ describe("the verdict verified", () => {
       const db = world.remote("db", { now: Date.now });
       world.process("a", () => db.now().catch(() => {}));
     };
-    const text = scenarioText(await explore(scenario(readsClock, options)));
+    const text = scenarioText(await explore(scenario(readsClock, options)), { verbose: true });
     expect(text).toMatch(/bounds +faults up to lose:1, skew:1; clock jumps of 1000 ms\n/);
     expect(text).toMatch(/assumes +processes and remote objects share no memory/);
     expect(text).toMatch(
@@ -118,7 +118,9 @@ describe("the verdict verified", () => {
   test("gives the seed, the modules and the clock one line, and lists them in JSON", async () => {
     const main = () => setTimeout(Date.now, 10 * Math.random());
     const result = await explore((world) => world.process("a", main), { randomSchedules: 0 });
-    expect(scenarioText(result)).toMatch(/assumes +defaults for seeds.*assumptions\.md\nverified/);
+    expect(scenarioText(result, { verbose: true })).toMatch(
+      /assumes +defaults for seeds.*assumptions\.md\nverified/,
+    );
     for (const text of ["of seed 1", "keeps state", "the clock moves only", "faster than timers"])
       expect(result.assumptions.join()).toContain(text);
   });

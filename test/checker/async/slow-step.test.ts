@@ -141,7 +141,10 @@ describe("a pass", () => {
       touchedAssumptions: [],
     });
     expect(result.warnings).toBeUndefined();
-    expect(scenarioText(result)).toContain("a slow step of up to 60 s, in 100 random schedules");
+    expect(scenarioText(result)).toContain("a slow step only in random schedules");
+    expect(scenarioText(result, { verbose: true })).toContain(
+      "a slow step of up to 60 s, in 100 random schedules",
+    );
   });
 
   test.each<ExploreOptions>([{ faults: { late: 0 } }, { slowSchedules: 0 }])(

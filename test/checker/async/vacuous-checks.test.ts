@@ -58,7 +58,7 @@ test.each<[string, Scenario]>([
     await world.later();
   });
   expect(result.verdict).toBe("verified");
-  expect(scenarioText(result)).toContain(text);
+  expect(scenarioText(result, { verbose: true })).toContain(text);
 });
 
 describe("a fault that is never injected", () => {

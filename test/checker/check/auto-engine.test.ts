@@ -12,6 +12,7 @@ import {
   forEach,
   mutant,
 } from "../../../specs/language/index.ts";
+import { formatVerbose } from "../../support/result-details.ts";
 import { ask, buildDesign, serve } from "../engines/merged/liveness-traps.ts";
 import { buildReplication } from "../engines/merged/replication.ts";
 import { buildRequests, receive } from "../engines/merged/requests.ts";
@@ -40,10 +41,11 @@ test("an instance of millions of states ends at the merged proof, and says what 
   });
   expect(result.states).toBeLessThan(200_000);
   expect(result.cut["network.atMost"]).toBeGreaterThan(0);
-  expect(resultText(result)).toMatch(/any number of messages in flight.* cut=\d+/s);
-  expect(resultText(result)).not.toContain("cut off");
+  expect(formatVerbose(result)).toMatch(/any number of messages in flight.* cut=\d+/s);
+  expect(formatVerbose(result)).not.toContain("cut off");
+  expect(resultText(result)).not.toContain("up to");
   expect(result.stoppedBy).toBeUndefined();
-  expect(resultText(result)).toMatch(
+  expect(formatVerbose(result)).toMatch(
     /counts only the exact search.*skipped +[^\n]*the unused code check[^\n]*, because this instance is too large/s,
   );
 });

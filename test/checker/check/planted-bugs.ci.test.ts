@@ -38,7 +38,7 @@ describe.each(BUG_NAMES)("the bug that %s", (bug) => {
     switchOn(bug);
     expect(await checkLateChange({ bug, max: 31, isRare: true })).toMatchObject({
       verdict: "verified",
-      skipped: [{ check: "second-opinion" }],
+      skipped: expect.arrayContaining([expect.objectContaining({ check: "second-opinion" })]),
     });
   });
 });

@@ -12,6 +12,7 @@ import {
   spec,
   unordered,
 } from "../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../support/result-details.ts";
 
 interface Design {
   readonly needs?: number;
@@ -73,8 +74,9 @@ const write = ({ needs = 2, isMailbox = false, waits }: Design) => {
 const isUndecided = async (design: Design): Promise<boolean> => {
   const result = await check(instance(write, design), { secondOpinion: false });
   expect(result.verdict).toBe("verified");
-  expect(result.skipped?.map(({ check }) => check) ?? []).not.toContain("finish");
-  return result.assumptions?.some((line) => line.includes("no run finishes")) ?? false;
+  const messages = listSkippedMessages(result, "finish");
+  for (const message of messages) expect(message).toContain("no run finishes");
+  return messages.length > 0;
 };
 
 test("a write to a majority is not told that no run finishes", async () => {

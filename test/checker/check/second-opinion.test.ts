@@ -138,7 +138,10 @@ describe("a large instance", () => {
     expect(await checkCounters(112, "")).toMatchObject({
       verdict: "verified",
       generated: 25_313,
-      skipped: [{ check: "second-opinion", message: expect.stringContaining("25,000") }],
+      skipped: [
+        { check: "second-opinion", message: expect.stringContaining("25,000") },
+        { check: "audit" },
+      ],
     });
   });
 

@@ -1,6 +1,6 @@
 // Every option and limit that turns a check off is named in the result, and the others change nothing.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { check, resultText } from "../../../checker/index.ts";
+import { check } from "../../../checker/index.ts";
 import { realClock } from "../../../checker/platform/runtime.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import type { CheckOptions, Result, SkippedCheck } from "../../../checker/result.ts";
@@ -17,6 +17,7 @@ import {
   record,
   spec,
 } from "../../../specs/language/index.ts";
+import { formatVerbose } from "../../support/result-details.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const counters = ({ top = 2 }: { top?: number }) => {
@@ -44,7 +45,7 @@ type CheckName = SkippedCheck["check"];
 /** The printed line has plainer words for some parts of the messages in JSON. */
 const toPrintedWords = (part: string): string =>
   part
-    .replace("a second search by the reference engine", "a double check of the result")
+    .replace("a second search by the reference engine", "an extra search by the reference engine")
     .replace("the coverage notes", "the unused code check")
     .replace("the network's overflow", "the network overflow check")
     .replace(/^deadlock is allowed: (.*)/, 'deadlockAllowed ("$1")');
@@ -52,7 +53,7 @@ const toPrintedWords = (part: string): string =>
 /** Also requires that one line of the text, and the JSON, name each of the checks. */
 const listSkipped = (result: Result): CheckName[] => {
   const { skipped = [] } = result;
-  const rows = resultText(result).match(/^ +skipped .*/gm) ?? [];
+  const rows = formatVerbose(result).match(/^ +skipped .*/gm) ?? [];
   expect(rows.length).toBeLessThanOrEqual(1);
   for (const part of skipped.flatMap(({ message }) => message.split(", because ")))
     expect(rows[0]).toContain(toPrintedWords(part));

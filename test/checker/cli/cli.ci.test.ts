@@ -38,7 +38,7 @@ describe("the command's output and exit status", () => {
     ["unknown-mutant", ["check", counters, "--mutant", "all go up"]],
     ["no-such-file", ["check", "specs/none.ts"]],
     ["usage", ["check", "--workers", "none"]],
-    ["workers", ["check", `${counters}#good`, "--workers", "2"]],
+    ["workers", ["check", `${counters}#good`, "--workers", "2", "--verbose"]],
     ["mutants", ["mutants", counters]],
   ];
   for (const [name, args] of cases)

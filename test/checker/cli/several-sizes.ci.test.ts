@@ -19,16 +19,18 @@ test("skipped checks share a line, which asks for a smaller instance only if the
   const check = async (...args: string[]) =>
     (await runCli(project, "check", "--workers=1", ...args)).stdout;
   const listCaveats = async (target: string) =>
-    (await check(target)).match(/(?<=^ {2}(assumes|skipped) +)\S.*/gm);
+    (await check(target, "--verbose")).match(/(?<=^ {2}(assumes|skipped) +)\S.*/gm);
   const skipped =
-    'the deadlock check, because the instance has deadlockAllowed ("it may rest"). Also a double check of the result and of how ids are used, because this instance is too large';
+    'the deadlock check, because the instance has deadlockAllowed ("it may rest"). Also an extra search by the reference engine and an extra audit of how ids are used, because this instance is too large';
   expect(await listCaveats("dials.js")).toEqual([skipped]);
   expect(await listCaveats("dials.js#large")).toEqual([
     `${skipped}; also check a smaller instance`,
   ]);
+  expect(await check("dials.js#large")).toContain(
+    "skipped  the deadlock check, and 2 extra audits that need a smaller instance\n",
+  );
   expect(JSON.parse(await check("dials.js#large", "--json"))).toMatchObject({
-    assumptions: [expect.stringContaining("no id is used as a truth value")],
-    skipped: [{ check: "second-opinion" }, { check: "deadlock" }],
+    skipped: [{ check: "second-opinion" }, { check: "audit" }, { check: "deadlock" }],
   });
 });
 

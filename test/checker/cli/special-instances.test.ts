@@ -26,8 +26,8 @@ export const wrong = instance(counter, { limit: 4 }, { outOfReach: ["three"] });
 `,
 );
 
-const checkWithLimit = (name: string, limit: number) =>
-  runCli(cwd, "check", `./counter.mjs#${name}`, "--constants", JSON.stringify({ limit }));
+const checkWithLimit = (name: string, limit: number, ...flags: string[]) =>
+  runCli(cwd, "check", `./counter.mjs#${name}`, "--constants", JSON.stringify({ limit }), ...flags);
 
 test.for([
   [2, /skipped +the unreached witness three.*\nverified/],
@@ -35,7 +35,7 @@ test.for([
 ] as const)(
   "a witness that was out of reach is optional with the limit %i",
   async ([limit, row]) => {
-    const { stdout, status } = await checkWithLimit("one", limit);
+    const { stdout, status } = await checkWithLimit("one", limit, "--verbose");
     expect(stdout).toMatch(row);
     expect(status).toBe(0);
   },
@@ -54,7 +54,7 @@ test("other constants question the start of a scenario, and of nothing else", as
 
 test("only the result of a scenario says that it is one", async () => {
   const { stdout } = await runCli(cwd, "check", "./counter.mjs#late");
-  expect(stdout).toMatch(/scenario +this instance starts from a hand-made state/);
+  expect(stdout).toMatch(/only +a scenario that starts from a hand-made state/);
   expect((await runCli(cwd, "check", "./counter.mjs#one")).stdout).not.toContain("scenario");
 });
 

@@ -14,6 +14,7 @@ import {
   record,
   setOf,
 } from "../../../specs/language/index.ts";
+import { formatVerbose } from "../../support/result-details.ts";
 import { checkWithAllEngines } from "./engines.ts";
 import { declareProgram, type Steps } from "./programs.ts";
 
@@ -84,7 +85,7 @@ test("the result names the locals that the end of a loop clears", async () => {
   const result = await checkWithAllEngines(
     declareProgram({ client: { locals: { tries: optional(Tries) }, loop: retry } }),
   );
-  expect(resultText(result)).toMatch(
+  expect(formatVerbose(result)).toMatch(
     /assumes +client resets tries each time its loop starts again; to keep a local's value, give it an initial value/,
   );
 });
@@ -125,5 +126,5 @@ test("the result does not name a local that resetAt clears on purpose", async ()
   const locals = { tries: optional(Tries), other: optional(Tries) };
   const resetAt = { tries: Object.keys(retry).slice(-1) };
   const result = await check(declareProgram({ client: { locals, resetAt, loop: retry } }));
-  expect(resultText(result)).toContain("client resets other each time its loop starts again");
+  expect(formatVerbose(result)).toContain("client resets other each time its loop starts again");
 });

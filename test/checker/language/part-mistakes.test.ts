@@ -15,6 +15,7 @@ import {
   queue,
   timers,
 } from "../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../support/result-details.ts";
 import { checkWithAllEngines } from "./engines.ts";
 import { declareProgram, type Steps } from "./programs.ts";
 
@@ -182,7 +183,7 @@ describe("a deadline", () => {
   test.each([{ engine: "symbolic" as const }, { properties: ["deadlock"] }])(
     "is named as unchecked with %j",
     async (options) => {
-      expect((await check(declare({}), options)).assumptions).toContainEqual(
+      expect(listSkippedMessages(await check(declare({}), options), "program")).toContainEqual(
         expect.stringContaining("no deadline of clock stops time forever"),
       );
     },

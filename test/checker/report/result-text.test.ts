@@ -31,6 +31,14 @@ describe("formatResult matches the golden file", () => {
   }
 });
 
+test.for([
+  ["verified", results.verified],
+  ["hollow", results.hollow],
+] as const)("a verbose result matches the golden file: %s", ([name, result]) => {
+  const lines = formatResult(result, { ...context, isVerbose: true });
+  expectGolden(`report/${name}-verbose`, `${lines.join("\n")}\n`);
+});
+
 test("formatResult works without the spec", () => {
   expectGolden(
     "report/violated-without-spec",
@@ -54,7 +62,9 @@ test("the report warns about a spec without properties or witnesses", () => {
   const { deadlock } = results.verified.properties;
   const bare = { ...results.verified, properties: { deadlock } };
   const { invariants: _i, witnesses: _w, refines: _r, ...withoutProperties } = two.spec;
-  expect(formatResult(bare, { ...context, spec: withoutProperties }).slice(1, -1)).toEqual([
+  expect(
+    formatResult(bare, { ...context, spec: withoutProperties, isVerbose: true }).slice(1, -1),
+  ).toEqual([
     "  holds        no deadlock",
     "  no property  only deadlock freedom was checked; add an invariant",
     "  no witness   name a state to reach under `witnesses`, or a spec that does nothing also passes",

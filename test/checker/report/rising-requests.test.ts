@@ -12,6 +12,7 @@ import {
   unordered,
 } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
+import { formatVerbose } from "../../support/result-details.ts";
 import { buildElection } from "./election.ts";
 
 /** A client saves a value, and also polls the server. The broken server confirms a save only once. */
@@ -98,7 +99,7 @@ test("rounds that repeat only a timeout get no advice about requests", async () 
 test("the steps that a pass lists as cut off add up to the count in its last line", async () => {
   const result = await checkPolling({ pollsEnd: true });
   const { faultsWithin, "network.atMost": byCapacity } = result.cut;
-  const text = resultText(result);
+  const text = formatVerbose(result);
   expect(text).toContain(
     `${faultsWithin} steps by faultsWithin, ${byCapacity} steps by network.atMost (only in the exact search)`,
   );

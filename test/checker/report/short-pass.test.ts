@@ -1,9 +1,10 @@
-// A pass is quick to read: it has one `skipped` line and no long list of actions. JSON keeps everything.
+// Even a verbose pass has one `skipped` line and no long list of actions. JSON keeps everything.
 import { expect, test } from "vitest";
 import { check, resultText } from "../../../checker/index.ts";
 import { shortenActionLists } from "../../../checker/report/action-lists.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
+import { formatVerbose } from "../../support/result-details.ts";
 
 const listNames = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, i) => `${prefix}${i}`);
@@ -43,7 +44,7 @@ test.for([
 ])("$steps steps beside $faults faults are printed as $printed", async ({ printed, ...size }) => {
   for (const engine of ["reference", "compiled"] as const) {
     const result = await check(instance(stairs, { ...size, unused: 0 }), { engine });
-    expect(resultText(result)).toContain(`steps without a role must happen (${printed})`);
+    expect(formatVerbose(result)).toContain(`steps without a role must happen (${printed})`);
     expect(formatResultJson(result)).toContain(`(${listNames("step", size.steps).join(", ")})`);
   }
 });
@@ -89,8 +90,8 @@ test("checks that are skipped for different reasons share a line, which names ea
   const size = { steps: 2, faults: 0, unused: 0 };
   const allowed = instance(stairs, size, { deadlockAllowed: "it may rest" });
   const result = await check(allowed, { secondOpinion: false });
-  expect(resultText(result).match(/(?<=^ +skipped +)\S.*/gm)).toEqual([
-    'the check that the spec can always finish and the deadlock check, because the instance has deadlockAllowed ("it may rest"). Also a double check of the result, because it was turned off; omit --no-second-opinion or secondOpinion: false',
+  expect(formatVerbose(result).match(/(?<=^ +skipped +)\S.*/gm)).toEqual([
+    'the check that the spec can always finish and the deadlock check, because the instance has deadlockAllowed ("it may rest"). Also an extra search by the reference engine, because it was turned off; omit --no-second-opinion or secondOpinion: false',
   ]);
   expect(result.skipped?.map(({ message }) => message)).toEqual([
     "the check that the spec can always finish, because deadlock is allowed: it may rest",

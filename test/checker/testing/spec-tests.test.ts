@@ -154,7 +154,7 @@ test("the assertions throw what the command line prints", async () => {
   await expect(assertKilled(two as never)).rejects.toThrow("is not a mutant");
 });
 
-test("the tests of a verified instance print what it assumes, once", async () => {
+test("the tests of a verified instance print what it has skipped, once", async () => {
   const Node = ids("node", 2);
   const [first] = Node.values;
   const election = () =>
@@ -168,6 +168,6 @@ test("the tests of a verified instance print what it assumes, once", async () =>
   onTestFinished(() => log.mockRestore());
   await runSpecTests({ one: instance(election, {}) });
   expect(log.mock.calls).toEqual([
-    [expect.stringMatching(/^election.* assumes: no id from first/)],
+    [expect.stringMatching(/^election.* skipped: the audit of the ids from first/)],
   ]);
 });

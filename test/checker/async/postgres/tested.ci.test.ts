@@ -102,7 +102,8 @@ test("a verdict shows each request's statuses and the tables written, and few as
   expect(result.assumptions).toEqual(
     expect.arrayContaining([RUNS_ALONE, expect.stringContaining("start in one order")]),
   );
-  const text = scenarioText(result);
+  expect(scenarioText(result)).toContain("every assertion; the requests gave 201 and 409");
+  const text = scenarioText(result, { verbose: true });
   expect(text).toContain("  request  1 to a: POST /book gave 201, 409\n           2 to b:");
   expect(text).toContain("  wrote    bookings in db\n");
   expect(text).not.toContain(RUNS_ALONE);

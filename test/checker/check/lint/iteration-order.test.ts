@@ -28,6 +28,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 
 const Key = range(0, 5);
 const ORDERS = ["012", "021", "102", "120", "201", "210"].map((order) => Array.from(order, Number));
@@ -217,6 +218,6 @@ test("a small instance without ids is audited in every state", async () => {
       },
     });
   const subject = instance(rare, {});
-  expect((await check(subject, { engine: "reference" })).assumptions).toBeUndefined();
+  expect(listSkippedMessages(await check(subject, { engine: "reference" }), "audit")).toEqual([]);
   expect(listWarnedLines(subject.spec)).toEqual(["rare"]);
 });

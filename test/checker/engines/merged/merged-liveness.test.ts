@@ -18,6 +18,7 @@ import {
   range,
   unordered,
 } from "../../../../specs/language/index.ts";
+import { formatVerbose } from "../../../support/result-details.ts";
 import {
   ASK,
   always,
@@ -75,7 +76,7 @@ describe("a proof has the notes of the exact search", () => {
     const [exact, merged] = [await check(buildDesign(design)), await checkMerged(design)];
     expect(merged.verdict).toBe("verified");
     expect(merged.assumptions).toEqual(exact.assumptions);
-    for (const result of [exact, merged]) expect(resultText(result)).toContain(note);
+    for (const result of [exact, merged]) expect(formatVerbose(result)).toContain(note);
   });
 
   test("a note that needs too many real states is named as skipped", async () => {
@@ -98,7 +99,7 @@ describe("a proof has the notes of the exact search", () => {
         },
       }),
     });
-    expect(resultText(result)).toMatch(/skipped .*whether served needs a timeout/);
+    expect(formatVerbose(result)).toMatch(/skipped .*whether served needs a timeout/);
   });
 });
 
@@ -189,7 +190,7 @@ describe("a full network", () => {
       strength: {},
     });
     expect(result.skipped).toBeUndefined();
-    expect(resultText(result)).toMatch(
+    expect(formatVerbose(result)).toMatch(
       /prove served for every run .* The exact search proves the rest/,
     );
   });
@@ -303,7 +304,7 @@ describe("under a bound", () => {
   test("the result says that the proof ignores a bound on the network", async () => {
     const options = { within: (s: Untyped) => s.net.size <= 1 };
     const result = await checkMerged({ ...withGoal(eventually((s: Untyped) => s.done)), options });
-    expect(resultText(result)).toContain("ignores what the bounds say about it");
+    expect(formatVerbose(result)).toContain("ignores what the bounds say about it");
   });
 });
 

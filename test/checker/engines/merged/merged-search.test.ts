@@ -8,6 +8,7 @@ import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { runSearch } from "../../../../checker/search/run-search.ts";
 import { instance, range, spec } from "../../../../specs/language/index.ts";
+import { formatVerbose } from "../../../support/result-details.ts";
 import { buildGraphs } from "./graphs.ts";
 import { buildReplication } from "./replication.ts";
 import { buildRequests, MAY_END, receive } from "./requests.ts";
@@ -25,7 +26,7 @@ test("a pass says what it covers, what its states are, and what was not checked"
     isFinished: true,
     coversAnyCapacity: true,
   });
-  const text = resultText(result);
+  const text = formatVerbose(result);
   expect(text).toContain(`${result.states} states with merged messages cover every run`);
   expect(text).toContain("with any number of messages in flight");
   expect(result.skipped?.map(({ check }) => check)).toContain("coverage");
@@ -35,14 +36,15 @@ test("a proof that needed real steps covers only the network's real bounds", asy
   const isPast = (s: Untyped) => s.network.every((m: Untyped) => m.n <= s.sent);
   const result = await check(buildRequests({ parts: () => ({ invariants: { isPast } }) }), MERGED);
   expect(result.verdict).toBe("verified");
-  expect(resultText(result)).toContain("every run within the bounds and the network's atMost");
+  expect(formatVerbose(result)).toContain("every run within the bounds and the network's atMost");
+  expect(resultText(result)).toMatch(/up to +.*atMost/);
 });
 
 test("a pass says that a property's callback ran only in sampled states", async () => {
   const wasSent = (s: Untyped) => s.sent > 0 || s.network.every((m: Untyped) => m.n === 0);
   const result = await check(buildRequests({ parts: () => ({ invariants: { wasSent } }) }), MERGED);
   expect(result.verdict).toBe("verified");
-  expect(resultText(result)).toContain("errors in rare states of the properties and bounds");
+  expect(formatVerbose(result)).toContain("errors in rare states of the properties and bounds");
 });
 
 test("a callback that only declares and compares keeps the rest of its guard", () => {

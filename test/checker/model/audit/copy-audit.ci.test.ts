@@ -22,6 +22,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 
 const cloneDeep = createRequire(import.meta.url)("lodash/cloneDeep");
 const savedClone = structuredClone;
@@ -213,21 +214,24 @@ test.each(["reference", "compiled", "symbolic"] as const)(
   },
 );
 
-test("an instance that is too large for a full audit names its copies as an assumption", async () => {
-  const { verdict, assumptions } = await check(createCounter(1_001, 2_000));
-  expect([verdict, assumptions]).toEqual(["verified", [expect.stringContaining("no deep copy")]]);
+test("an instance that is too large for a full audit lists that of its copies as skipped", async () => {
+  const result = await check(createCounter(1_001, 2_000));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual([
+    "verified",
+    [expect.stringContaining("every deep copy")],
+  ]);
 });
 
-test("a helper that copies without recursion is not named as an assumption", async () => {
+test("a helper that copies without recursion needs no audit", async () => {
   const copyLists = (lists: number[][]) => lists.map((list) => list.map((item) => item));
-  const { verdict, assumptions = [] } = await check(createCounter(1_001, 2_000, copyLists));
-  expect([verdict, assumptions]).toEqual(["verified", []]);
+  const result = await check(createCounter(1_001, 2_000, copyLists));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
 });
 
-test("structuredClone is not named as an assumption, also inside a helper", async () => {
+test("structuredClone needs no audit, also inside a helper", async () => {
   const copyLists = (lists: number[][]) => structuredClone(lists);
-  const { verdict, assumptions = [] } = await check(createCounter(1_001, 2_000, copyLists));
-  expect([verdict, assumptions]).toEqual(["verified", []]);
+  const result = await check(createCounter(1_001, 2_000, copyLists));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
 });
 
 test("a spec's structuredClone copies the spec's own objects as the native one does", () => {

@@ -20,6 +20,7 @@ import {
   spec,
   unordered,
 } from "../../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 
 type Predicate = (s: Untyped) => boolean;
 
@@ -122,24 +123,30 @@ test.each<[string, Predicate]>([
   ["first", (s) => !Node.values.find((n) => n === first && s.failed[n])],
   ["frozen", (s) => !frozen.find((n) => s.failed[n])],
 ])("a result names the constant %s, which the audit cannot replace", async (name, holds) => {
-  const { verdict, assumptions } = await checkInvariant(holds);
-  expect(verdict).toBe("verified");
-  expect(assumptions).toEqual([expect.stringContaining(`no id from ${name}, or compared with`)]);
+  const result = await checkInvariant(holds);
+  expect(result.verdict).toBe("verified");
+  expect(listSkippedMessages(result, "audit")).toEqual([
+    expect.stringContaining(`the ids from ${name}, because`),
+  ]);
 });
 
 test("a result names a constant that a function in init tests", async () => {
   const init = { failed: (n: unknown) => (first ? n === first : false), leader: null };
-  const { assumptions } = await check(createCluster({ init }));
-  expect(assumptions).toEqual([expect.stringContaining("no id from first")]);
+  const result = await check(createCluster({ init }));
+  expect(listSkippedMessages(result, "audit")).toEqual([
+    expect.stringContaining("the ids from first"),
+  ]);
 });
 
 test.each<[string, Predicate]>([
   ["all", (s) => !all.find((n) => n === s.leader)],
   ["prices", () => prices.filter(Boolean).length === 1],
 ])("a result names the constant %s, whose tested 0 may be a number", async (name, holds) => {
-  const { verdict, assumptions } = await checkInvariant(holds);
-  expect(verdict).toBe("verified");
-  expect(assumptions).toEqual([expect.stringContaining(`the 0 in ${name} is not an id`)]);
+  const result = await checkInvariant(holds);
+  expect(result.verdict).toBe("verified");
+  expect(listSkippedMessages(result, "audit")).toEqual([
+    expect.stringContaining(`the 0 in ${name} is an id`),
+  ]);
 });
 
 test.each<Predicate>([
@@ -150,9 +157,9 @@ test.each<Predicate>([
   (s) => memberSet.has(s.leader) && peers.has(s.leader),
   () => prices[0] + prices[1] === 5,
   (s) => assert.deepEqual(s.leader, s.leader) === undefined,
-])("a result assumes nothing about constants that are not tested: %s", async (holds) => {
-  const { verdict, assumptions } = await checkInvariant(holds);
-  expect([verdict, assumptions]).toEqual(["verified", undefined]);
+])("a result skips no audit of constants that are not tested: %s", async (holds) => {
+  const result = await checkInvariant(holds);
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
   expect([...memberSet, ...peers.keys()]).toEqual([0, 1, 0, 1]);
   expect([all, Quorum.values, prices]).toEqual([[0, 1], [[0, 1]], [0, 5]]);
 });
@@ -205,14 +212,16 @@ test.each<[string, object]>([
       }),
       ...members,
     });
-  const { assumptions } = await check(instance(createProgram, {}));
-  expect(assumptions).toContainEqual(expect.stringContaining("no id from first"));
+  const result = await check(instance(createProgram, {}));
+  expect(listSkippedMessages(result, "audit")).toContainEqual(
+    expect.stringContaining("the ids from first"),
+  );
 });
 
-test("the zeros that a program keeps for itself cause no assumption", async () => {
-  const { verdict, assumptions = [] } = await check(createWorkers({}));
-  expect(verdict).toBe("verified");
-  expect(assumptions.join()).not.toContain("truth value");
+test("the zeros that a program keeps for itself cause no skipped audit", async () => {
+  const result = await check(createWorkers({}));
+  expect(result.verdict).toBe("verified");
+  expect(listSkippedMessages(result, "audit").join()).not.toContain("truth value");
 });
 
 test("walk rejects a truth test of an id in a guard or an invariant", () => {
@@ -242,8 +251,8 @@ test("a 0 that is only stored in a record of the state is not named", async () =
         },
       },
     });
-  const { verdict, assumptions } = await check(instance(rows, {}));
-  expect([verdict, assumptions]).toEqual(["verified", undefined]);
+  const result = await check(instance(rows, {}));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
 });
 
 const checkSender = (effect: (s: Untyped) => void) => {
@@ -259,18 +268,20 @@ const checkSender = (effect: (s: Untyped) => void) => {
   return check(instance(createSender, {}));
 };
 
-test("a constant id in a message that is only looked up and sent causes no assumption", async () => {
-  const { verdict, assumptions } = await checkSender((s) => {
+test("a constant id in a message that is only looked up and sent causes no skipped audit", async () => {
+  const result = await checkSender((s) => {
     const ping = { type: "Ping", from: first, to: first } as const;
     if (!s.net.has(ping)) s.net.send(ping);
   });
-  expect([verdict, assumptions]).toEqual(["verified", undefined]);
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
 });
 
 test("a result names a constant id that is read back from a message", async () => {
-  const { assumptions } = await checkSender((s) => {
+  const result = await checkSender((s) => {
     const ping = { type: "Ping", from: first, to: first } as const;
     if (!s.net.has(ping) && !ping.from) s.net.send(ping);
   });
-  expect(assumptions).toEqual([expect.stringContaining("no id from first")]);
+  expect(listSkippedMessages(result, "audit")).toEqual([
+    expect.stringContaining("the ids from first"),
+  ]);
 });

@@ -10,6 +10,7 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 
 const Node = ids("node", 2);
 
@@ -59,14 +60,14 @@ test("an instance of 512 states rejects a truth test that a guard makes in one s
 });
 
 test.each([
-  [4, undefined],
-  [10, [expect.stringContaining("no id is used as a truth value")]],
-])("counting to %i states an assumption only if the audit was sampled", async (max, expected) => {
-  const { verdict, assumptions } = await check(createCounters(max, (owner) => owner !== null));
-  expect([verdict, assumptions]).toEqual(["verified", expected]);
+  [4, []],
+  [10, [expect.stringContaining("an id that is used as a truth value")]],
+])("counting to %i lists the audit as skipped only if it was sampled", async (max, expected) => {
+  const result = await check(createCounters(max, (owner) => owner !== null));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", expected]);
 });
 
-test("a large instance states the assumption even if no id is optional", async () => {
+test("a large instance lists the audit as skipped even if no id is optional", async () => {
   const counters = () =>
     spec({
       name: "counters",
@@ -79,11 +80,13 @@ test("a large instance states the assumption even if no id is optional", async (
         },
       },
     });
-  const { assumptions } = await check(instance(counters, {}));
-  expect(assumptions).toEqual([expect.stringContaining("no id is used as a truth value")]);
+  const result = await check(instance(counters, {}));
+  expect(listSkippedMessages(result, "audit")).toEqual([
+    expect.stringContaining("an id that is used as a truth value"),
+  ]);
 });
 
-test("a small program with many choices is audited in full, and assumes nothing", async () => {
+test("a small program with many choices is audited in full", async () => {
   const relay = () =>
     program({
       name: "relay",
@@ -96,10 +99,10 @@ test("a small program with many choices is audited in full, and assumes nothing"
         }),
       }),
     });
-  const { verdict, assumptions, strength } = await check(instance(relay, {}));
-  expect([verdict, assumptions]).toEqual(["verified", undefined]);
+  const result = await check(instance(relay, {}));
+  expect([result.verdict, listSkippedMessages(result, "audit")]).toEqual(["verified", []]);
   // The loop has one step, so its position is not reported as constant.
-  expect(strength?.variablesNeverChanged).toEqual([]);
+  expect(result.strength?.variablesNeverChanged).toEqual([]);
 });
 
 test("check rejects a truth test of an id in init", async () => {

@@ -19,6 +19,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
+import { formatVerbose } from "../../../support/result-details.ts";
 
 const checkWith = (design: AnySpec, finitelyOften: readonly string[] = []) =>
   checkQuickly(instance((): AnySpec => ({ ...design, finitelyOften }), {}));
@@ -139,7 +140,7 @@ test.for<[string[], AnySpec]>([
   expect((await checkWith(design)).violations[0].why?.finitelyOften).toEqual({ actions });
   const result = await checkWith(design, actions);
   expect(result.verdict).toBe("verified");
-  expect(resultText(result)).toMatch(/assumes +for liveness, \w+ eventually happens only while/);
+  expect(formatVerbose(result)).toMatch(/assumes +for liveness, \w+ eventually happens only while/);
 });
 
 test("the report does not offer to remove fairness if adding some is enough", async () => {

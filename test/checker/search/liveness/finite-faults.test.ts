@@ -14,6 +14,7 @@ import {
   refinement,
 } from "../../../../specs/language/index.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
+import { formatVerbose } from "../../../support/result-details.ts";
 
 const Worker = ids("worker", 2);
 
@@ -74,7 +75,7 @@ test("the line that the report offers verifies the design, and adds no states", 
   // A lease must still expire after the crash of its holder, so it has kept its fairness.
   const after = await checkQuickly(ending);
   expect(after).toMatchObject({ verdict: "verified", states: before.states });
-  expect(resultText(after)).toMatch(
+  expect(formatVerbose(after)).toMatch(
     /assumes +for liveness, lockExpires eventually happens only while the other actions wait/,
   );
 });

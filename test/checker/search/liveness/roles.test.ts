@@ -24,6 +24,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
+import { formatVerbose } from "../../../support/result-details.ts";
 import { DESIGN_PAIRS, resending } from "./design-pairs.ts";
 
 const createTarget = (design: AnySpec, changes: object = {}) =>
@@ -49,8 +50,8 @@ test.for(DESIGN_PAIRS)(
     expect(fixed.assumptions).toHaveLength(1);
     expect(broken.verdict, resultText(broken)).toBe(isRescued ? "verified" : "violated");
     if (!isRescued) return;
-    expect(resultText(broken)).toContain("needs a timeout even if no fault happens");
-    expect(resultText(fixed)).not.toContain("needs a timeout");
+    expect(formatVerbose(broken)).toContain("needs a timeout even if no fault happens");
+    expect(formatVerbose(fixed)).not.toContain("needs a timeout");
   },
 );
 

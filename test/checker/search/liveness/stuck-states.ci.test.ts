@@ -18,6 +18,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { listSeeds, seedCount } from "../../../large.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 
 const NODES = 2;
@@ -147,7 +148,8 @@ test("both checks agree with a plain fixpoint, under every kind of bound", async
     const stuckRun = byDefault.violations.at(0);
     if (verdict !== "incomplete")
       expect(byDefault.verdict, title).toBe(verdict === "violated" ? "deadlocked" : "verified");
-    if (verdict !== "incomplete") expect(byDefault.assumptions, title).toBeUndefined();
+    if (verdict !== "incomplete")
+      expect(listSkippedMessages(byDefault, "finish"), title).toEqual([]);
     expect(stuckRun?.steps.length, title).toBe(depth);
     // With any liveness property, the default check reads the stored graph.
     const liveness = { trivial: alwaysReachable(() => true) };

@@ -33,6 +33,7 @@ import {
   spec,
   when,
 } from "../../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const Account = oneOf("ann", "bob");
@@ -265,8 +266,9 @@ describe("the default check", () => {
     ["terminal is switched off", () => check(instance(() => spinning(() => false), {}))],
     ["terminal throws", () => check(instance(() => spinning(throwAlways), {}))],
   ])("there is no deadlock if %s", async (_, run) => {
-    const { verdict, assumptions } = await run();
-    expect([verdict, assumptions]).toEqual(["verified", undefined]);
+    const result = await run();
+    expect(result.verdict).toBe("verified");
+    expect(listSkippedMessages(result, "finish").join()).not.toContain("no run finishes");
   });
 
   test("an interruption of the check makes the result incomplete", async () => {
@@ -319,16 +321,17 @@ describe("the default check", () => {
     [false, "from the start"],
     [true, "after start"],
   ])("a retry that only a bound ends leaves finishing undecided", async (startsIdle, when) => {
-    const { verdict, assumptions } = await checkRetrying(false, startsIdle);
-    expect(verdict).toBe("verified");
-    expect(assumptions).toEqual([
-      expect.stringContaining(`not decided: ${when}, no run finishes within the bounds`),
+    const result = await checkRetrying(false, startsIdle);
+    expect(result.verdict).toBe("verified");
+    const messages = listSkippedMessages(result, "finish");
+    expect(messages).toEqual([
+      expect.stringContaining(`because ${when}, no run finishes within the bounds`),
     ]);
-    expect(assumptions?.[0]).toContain("cut off send");
+    expect(messages[0]).toContain("cut off send");
   });
 
   test("a bound on work that could have been left undone is not mentioned", async () => {
-    expect((await checkRetrying(true, true)).assumptions).toBeUndefined();
+    expect(listSkippedMessages(await checkRetrying(true, true), "finish")).toEqual([]);
   });
 
   test("a database's own records are left out of the report", async () => {

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { check, resultText } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { boolean, loses, range } from "../../../../specs/language/index.ts";
+import { listSkippedMessages } from "../../../support/result-details.ts";
 import {
   ASK,
   always,
@@ -93,12 +94,17 @@ describe("the advice on a bound that cuts off fair steps", () => {
 test("a liveness pass names the steps without a role that a declared bound limits", async () => {
   const guard = { hasTermsLeft: (s: Untyped) => s.term < 3 };
   const win = step((s) => s.term === 3, finish);
-  const listAssumptions = async (outbid: object) => {
+  const listLivelocks = async (outbid: object) => {
     const parts = { boundConditions: ["hasTermsLeft"] };
-    return `${(await check(build({ outbid: { ...outbid, guard }, win }, {}, parts))).assumptions}`;
+    return listSkippedMessages(
+      await check(build({ outbid: { ...outbid, guard }, win }, {}, parts)),
+      "livelock",
+    );
   };
-  expect(await listAssumptions(step(always, nextTerm))).toContain("does not repeat outbid forever");
-  expect(await listAssumptions(timeout(always, nextTerm))).not.toContain("does not repeat");
+  expect(await listLivelocks(step(always, nextTerm))).toEqual([
+    expect.stringContaining("whether outbid can repeat forever"),
+  ]);
+  expect(await listLivelocks(timeout(always, nextTerm))).toEqual([]);
 });
 
 describe("the report of a stuck run", () => {

@@ -1,0 +1,126 @@
+// Words a pass in at most three rows: what holds, what that rests on, and its scope.
+//
+//     holds  decides, no deadlock
+//     if     faults and early timeouts end, and accept keeps happening
+//     up to  promised = 3 with faults; the recovery needs 4
+//
+// `never taken` may be a fourth. Each row has several wordings, and gets the longest that fits.
+// `--verbose` prints the rows of result-text.ts instead, and JSON has everything.
+import { FAULT_BOUND } from "../model/definition/model.ts";
+import type { PropertyResult, Result } from "../result.ts";
+import { formatActions } from "./action-lists.ts";
+import { describeConditions } from "./condition-text.ts";
+import type { ReportContext } from "./context.ts";
+import { listLimitingBounds } from "./merged-text.ts";
+import { summarizeSkippedChecks } from "./skipped-text.ts";
+import { fitRows, joinNames, type Row, type Wordings } from "./text-layout.ts";
+
+export const buildPassRows = (result: Result, context: ReportContext): Row[] =>
+  fitRows([
+    ["holds", describeProperties(result)],
+    ["if", describeConditions(listAssumptions(result))],
+    describeScope(result, context),
+    ["never taken", describeUntaken(result)],
+  ]);
+
+/** The rows for a test runner, which lists the properties itself. The author knows the bounds. */
+export const buildCaveatRows = (result: Result): Row[] =>
+  fitRows([
+    ["if", describeConditions(listAssumptions(result))],
+    ["skipped", summarizeSkippedChecks(result)],
+  ]);
+
+/** Says what makes a property weaker than its name suggests. */
+const qualify = (name: string, { safetyOnly }: PropertyResult, result: Result): string => {
+  const { strength, merged } = result;
+  const unmet = [...(strength?.premisesNeverHeld ?? []), ...(merged?.premisesNeverHeld ?? [])];
+  if (unmet.includes(name)) return " (premise never held)";
+  if (strength?.mappingsNeverChanged.includes(name)) return " (trivial refinement)";
+  return safetyOnly ? " (safety only)" : "";
+};
+
+const describeProperties = (result: Result): string[] => {
+  const held = Object.entries(result.properties).filter(
+    ([, { verdict }]) => verdict === "verified",
+  );
+  const declared = held
+    .filter(([, { kind }]) => kind !== "deadlock" && kind !== "witness")
+    .map(([name, property]) => ({ name, note: qualify(name, property, result) }));
+  const deadlock = held.some(([, { kind }]) => kind === "deadlock") ? ["no deadlock"] : [];
+  if (declared.length === 0) {
+    // With `--property`, a witness may be all that was asked for.
+    const reached = held.filter(([, { kind }]) => kind === "witness").map(([name]) => name);
+    if (deadlock.length > 0) return ["no deadlock, and nothing else was checked"];
+    return reached.length > 0 ? [`the witness ${joinNames(reached)}`] : [];
+  }
+  const format = ({ name, note }: (typeof declared)[number]) => name + note;
+  // A property with a note is the last to be left out.
+  const ranked = declared.toSorted((one, other) => Number(!one.note) - Number(!other.note));
+  const shortened = ranked.map((_, i) => {
+    const kept = ranked.slice(0, ranked.length - 1 - i).map(format);
+    const rest = kept.length > 0 ? `${i + 1} more` : `all ${i + 1} properties`;
+    return [...kept, rest, ...deadlock].join(", ");
+  });
+  return [[...declared.map(format), ...deadlock].join(", "), ...shortened];
+};
+
+const listAssumptions = ({ assumptions = [], symmetric }: Result): readonly string[] =>
+  symmetric?.sampled === undefined
+    ? assumptions
+    : [...assumptions, `symmetry holds beyond the samples of ${joinNames(symmetric.sampled)}`];
+
+const describeUntaken = ({ strength, actions }: Result): string[] => {
+  const names = strength?.actionsNeverTaken ?? [];
+  if (names.length === 0) return [];
+  return [formatActions(names, Object.keys(actions)), `${names.length} actions, listed by --json`];
+};
+
+/** For example "promised = 3 with faults; the recovery needs 4". */
+const describeRecovery = ({ properties }: Result): string[] => {
+  const recoveries = Object.values(properties).flatMap(({ recovery }) => recovery ?? []);
+  if (recoveries.length === 0) return [];
+  const findMax = (get: (one: (typeof recoveries)[number]) => Record<string, number>) =>
+    new Map(recoveries.flatMap((one) => Object.entries(get(one))).sort(([, a], [, b]) => a - b));
+  const [within, highest] = [findMax((one) => one.highestWithin), findMax((one) => one.highest)];
+  if (within.size === 0) return ["faultsWithin"];
+  // Several variables often hold the same term, under the same name.
+  const bounds = new Set(
+    Array.from(within, ([name, value]) => `${name.split("].").at(-1)} = ${value}`),
+  );
+  const needs = `the recovery needs ${Math.max(...highest.values())}`;
+  return [
+    `${joinNames([...bounds])} with faults; ${needs}`,
+    `faultsWithin; ${needs}`,
+    "faultsWithin",
+  ];
+};
+
+const describeBounds = (result: Result, hasWithin = false): string[] => {
+  const recovery = describeRecovery(result);
+  const names = listLimitingBounds(result, hasWithin).filter(
+    (name) => recovery.length === 0 || !name.startsWith(FAULT_BOUND),
+  );
+  if (names.length === 0) return recovery;
+  const named = `the ${names.length === 1 ? "bound" : "bounds"} ${joinNames(names)}`;
+  if (recovery.length > 0)
+    return recovery.map((text, i) => `${i === 0 ? named : "the bounds"}, and ${text}`);
+  return [named, "the bounds"];
+};
+
+/** The row has the label of its first part, and the others follow with theirs. */
+const describeScope = (result: Result, { scenario, hasWithin }: ReportContext): Wordings => {
+  const parts: Wordings[] = [
+    ["only", scenario ? [`a scenario that ${scenario}`, "a scenario"] : []],
+    ["up to", describeBounds(result, hasWithin)],
+    ["skipped", summarizeSkippedChecks(result)],
+  ];
+  const [first, ...others] = parts.filter(([, wordings]) => wordings.length > 0);
+  if (first === undefined) return ["up to", []];
+  // The last part is shortened first, since the bounds say more than the skipped checks.
+  const wordings = others.reduce(
+    (starts, [label, texts]) =>
+      starts.flatMap((start) => texts.map((text) => `${start}; ${label} ${text}`)),
+    first[1],
+  );
+  return [first[0], wordings];
+};
