@@ -1,7 +1,7 @@
 // Node b is restored from a stale copy of its folder. Only node a still has the last acknowledged
 // value. Node b must notice that, move its log into an ".old…" folder, and rejoin as a replacement.
 // An incarnation is the random id of a node's data folder, so it changes when the disk is replaced.
-import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -31,7 +31,10 @@ const prepareStaleBackup = async (startOne: (options: CommonStartOptions) => Pro
     c: await findFreeAddress(),
   };
   const open = async (id: string, options: Partial<CommonStartOptions> = {}) => {
-    const node = await startOne({ id, peers, data: join(root, id), timeoutMs: 30_000, ...options });
+    const data = join(root, id);
+    // The cluster begins without c, so its founders must not wait for it.
+    const common = { id, peers, data, initialise: !existsSync(data), timeoutMs: 30_000 };
+    const node = await startOne({ ...common, ...options });
     onTestFinished(node.close);
     return node;
   };
