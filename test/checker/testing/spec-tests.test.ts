@@ -4,7 +4,6 @@
 // 3) and `lower` (at most 4). So `three` is correct, `five` has a violation that it expects, and
 // `nine` an unexpected one. Of the mutants, `sticks` deadlocks and `harmless` changes nothing.
 import { expect, onTestFinished, test, vi } from "vitest";
-import { scenario } from "../../../checker/async/index.ts";
 import { assertHolds, assertKilled } from "../../../checker/testing/assertions.ts";
 import { buildSpecTests, type SpecTestOptions } from "../../../checker/testing/spec-tests.ts";
 import { testSpecs } from "../../../checker/testing/vitest.ts";
@@ -112,27 +111,6 @@ test("a test that exceeds its time limit fails with a message that names the lim
   expect(all["big/only has the expected result"]).toMatch(
     /^big\/only: no result within 0.01 s\.[\s\S]*^incomplete big\/only /m,
   );
-});
-
-test("each scenario is a test, with or without an instance beside it", async () => {
-  const withdraw = (balance: number) =>
-    scenario((world) => {
-      const account = { balance };
-      const bank = world.remote("bank", {
-        read: () => account.balance,
-        take: () => void account.balance--,
-      });
-      for (const name of ["a", "b"])
-        world.process(name, async () => {
-          if ((await bank.read()) > 0) await bank.take();
-        });
-      world.invariant("covered", () => account.balance >= 0);
-    });
-  expect(await runSpecTests({ two, overdraws: withdraw(1) }, { each: "instance" })).toEqual({
-    "lamp/2 has the expected result": "passes",
-    "overdraws is verified": expect.stringMatching(/overdraws[\s\S]*covered/),
-  });
-  expect(await runSpecTests({ rich: withdraw(2) })).toEqual({ "rich is verified": "passes" });
 });
 
 test.each([

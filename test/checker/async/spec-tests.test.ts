@@ -1,0 +1,40 @@
+// Tests `testSpecs` on scenarios. Importing `quorate/async` replaces the clock of its process, so
+// this cannot stand with the other tests of `testSpecs`.
+import { expect, test } from "vitest";
+import { scenario } from "../../../checker/async/index.ts";
+import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
+import { two } from "../testing/lamp.ts";
+
+const withdraw = (balance: number) =>
+  scenario((world) => {
+    const account = { balance };
+    const bank = world.remote("bank", {
+      read: () => account.balance,
+      take: () => void account.balance--,
+    });
+    for (const name of ["a", "b"])
+      world.process(name, async () => {
+        if ((await bank.read()) > 0) await bank.take();
+      });
+    world.invariant("covered", () => account.balance >= 0);
+  });
+
+/** Runs the tests of a module, and returns "passes" or the error message for each. */
+const runSpecTests = async (module: object): Promise<Record<string, string>> => {
+  const all: Record<string, string> = {};
+  for (const [target, tests] of buildSpecTests(module, { each: "instance" }))
+    for (const { name, run } of tests)
+      all[`${target} ${name}`] = await run(expect.unreachable).then(
+        () => "passes",
+        ({ message }: Error) => message,
+      );
+  return all;
+};
+
+test("each scenario is a test, with or without an instance beside it", async () => {
+  expect(await runSpecTests({ two, overdraws: withdraw(1) })).toEqual({
+    "lamp/2 has the expected result": "passes",
+    "overdraws is verified": expect.stringMatching(/overdraws[\s\S]*covered/),
+  });
+  expect(await runSpecTests({ rich: withdraw(2) })).toEqual({ "rich is verified": "passes" });
+});
