@@ -47,12 +47,12 @@ const counterSchema = schema({
   config: {},
   messages: { Counted: { label: z.string() } },
   records: { Count: { count: natural } },
-  commands: { add: { node: z.string().optional() } },
+  commands: { add: { node: z.string().optional(), id: natural.optional() } },
   results: { done: { count: natural }, busy: {} },
   timers: {},
 });
 
-const createCounter = (bug?: "wraps around" | "gets stuck" | "replies wrongly") =>
+const createCounter = (bug?: "wraps around" | "gets stuck" | "replies wrongly" | "is often busy") =>
   protocol(
     { name: "counter", version: 1, schema: counterSchema },
     {
@@ -66,6 +66,12 @@ const createCounter = (bug?: "wraps around" | "gets stuck" | "replies wrongly") 
           const next = bug === "wraps around" && count === LOW ? 0 : count + 1;
           node.append({ type: "Count", count: next });
           if (node.self === "a") node.send("b", { type: "Counted", label: `label${count + 1}` });
+          // After twenty open outcomes, node a gives a reply that no order of them explains.
+          if (bug === "is often busy" && node.self === "a" && count > LOW && count <= LOW + 21)
+            return node.reply(
+              request,
+              count <= LOW + 20 ? { type: "busy" } : { type: "done", count: 0 },
+            );
           node.reply(request, {
             type: "done",
             count: bug === "replies wrongly" ? count % LOW : count,
@@ -187,10 +193,11 @@ describe("the replies of a second run", () => {
     undone: ["busy"],
     partOf: ({ node }: { node: string }) => node,
   };
-  const createModelTable = (bug?: "replies wrongly") => {
+  const createModelTable = (bug?: Parameters<typeof createCounter>[0]) => {
     const { protocol, simulated } = createTable({}, bug);
-    const next = (draw: { choose(count: number): number }) => ({
+    const next = (draw: { choose(count: number): number }, id: number) => ({
       type: "add",
+      id,
       node: "abc"[draw.choose(3)],
     });
     const to = ({ node }: { node: string }) => node;
@@ -201,6 +208,24 @@ describe("the replies of a second run", () => {
     expect(await findFailure(createModelTable("replies wrongly"))).toMatch(
       /^seed 0: not linearizable.*found in the seed's second run/s,
     ));
+
+  test("are reported as not all checked if they have too many possible orders", async () => {
+    const table = createModelTable("is often busy");
+    // Each `busy` may have taken effect, and this model tells all orders of the commands apart.
+    const remembersOrder = {
+      ...model,
+      initial: { count: 0, order: 0 },
+      apply: ({ count, order }: { count: number; order: number }, { id }: { id: number }) => ({
+        state: { count: count + 1, order: (order * 1_009 + id) % 1_000_000_007 },
+        result: { type: "done", count },
+      }),
+      open: ["busy"],
+      undone: [],
+    };
+    expect(await runForText({ ...table, model: remembersOrder })).toMatch(
+      /replies +not all checked in 1 second run/,
+    );
+  });
 
   test("pass quietly if they do", async () =>
     expect(await runTable(createModelTable())).toEqual([]));
