@@ -32,12 +32,19 @@ export const offerCrashes = (
   design: Design | undefined,
   { haveAllStarted, countRunning, crash }: Crashes,
 ): void => {
-  const { names, maxDown = 0, mayStayDown = names } = options;
-  // A node that never comes back may rightly keep its state in memory, so a restart would be a false alarm.
-  const mayRestart = options.mayRestart ?? names.filter((name) => !design?.findCrashStopMap(name));
+  const { names } = options;
+  const dispensable = names.filter((name) => design?.survivesWithout(name));
+  const { maxDown = Math.min(1, dispensable.length) } = options;
+  const mayStayDown = options.mayStayDown ?? (options.maxDown === undefined ? dispensable : names);
+  // A node that never comes back may rightly keep its state in memory, so a restart would be a false
+  // alarm. If the crashes are only the design's, so would that of a node which it never restarts.
+  const isImplied = simulation.options.impliedFaults?.includes("crash");
+  const isRestarted = (name: string) =>
+    isImplied ? design?.restarts(name) : !design?.findCrashStopMap(name);
+  const mayRestart = options.mayRestart ?? names.filter(isRestarted);
   const { notChecked } = simulation.coverage.nodes!;
   if (!simulation.options.faults.crash) {
-    if (maxDown > 0) simulation.warn("no node stays down: maxDown needs faults: { crash: 1 }");
+    if (options.maxDown) simulation.warn("no node stays down: maxDown needs faults: { crash: 1 }");
     else notChecked.add("crashes (see the option faults)");
     return;
   }
@@ -46,7 +53,7 @@ export const offerCrashes = (
     for (const line of describeMissingRestarts(design)) notChecked.add(line);
 
   // For the design's `crashes`, a node that is restarting is down too, and counts towards its limit.
-  const limitsRestarts = maxDown > 0 && design !== undefined && design.crashActions.length > 0;
+  const limitsRestarts = Boolean(options.maxDown && design?.crashActions.length);
   simulation.faultSources.push((choices: Choice[]) => {
     if (!haveAllStarted() || !simulation.canInject("crash")) return;
     if (limitsRestarts && names.length - countRunning() >= maxDown) return;

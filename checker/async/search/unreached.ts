@@ -21,7 +21,12 @@ const NOTHING_RACES =
   'nothing can race, because no process makes a remote call or waits for a timer. Put each fake behind the network, as in const db = world.remote("db", fake), or await world.later() where other work may come first';
 
 export const listUnusedFaults = ({ settings, injectedFaults }: Exploration): Fault[] =>
-  FAULTS.filter((fault) => settings.faults[fault] && !injectedFaults.has(fault));
+  FAULTS.filter(
+    (fault) =>
+      settings.faults[fault] &&
+      !injectedFaults.has(fault) &&
+      !settings.impliedFaults?.includes(fault),
+  );
 
 const explainUnusedFault = (exploration: Exploration): string | undefined => {
   const [fault] = listUnusedFaults(exploration);

@@ -3,6 +3,7 @@
 // The design may lose any message, so code that drops one never diverges. If it drops the same one
 // for ever, it stalls instead. The cause is then among the messages that the design would have
 // sent, and that the code has not sent since.
+import { getParameterSchema } from "../../model/definition/model.ts";
 import { includesMessage, listAncestry } from "./candidate.ts";
 import type { MessageFollower } from "./message-follower.ts";
 import { isOwnMessage, type SpecMessage } from "./spec-messages.ts";
@@ -79,6 +80,36 @@ export const listOmissions = (
     )
     .filter(({ message, node }) => isMissing(message!, node, findLastTry(follower, node)));
   return rankOmissions(past, neglected);
+};
+
+/** Lists the moves without a message as their cause that a fair run of the design would take now. */
+export const listDueMoves = ({ moves, candidates: [{ state }] }: MessageFollower): Move[] =>
+  moves.localActions
+    .filter(({ role, environment }) => role === "timeout" || (role === undefined && !environment))
+    .flatMap((action) => moves.listLocalMoves(state, action, { getLikelyValues: () => new Set() }))
+    .filter(({ action, args }) => !action.faultWhen?.(args))
+    .filter((move) => move.error === undefined && (move.state !== state || move.sent.length > 0));
+
+/** Finds a due move that the omissions do not cover: one that sends nothing, or a timeout. */
+export const findUntakenMove = (
+  follower: MessageFollower,
+  isUp: (node: string) => boolean,
+  omissions: readonly Omission[],
+): Move | undefined => {
+  const { messages } = follower.moves;
+  const namesDownNode = ({ action, args }: Move): boolean =>
+    action.parameters.some(({ name, source }) => {
+      const node = messages.findNode(getParameterSchema(source), args[name]);
+      return node !== undefined && !isUp(node);
+    });
+  const recent = listAncestry(follower.candidates[0]).slice(findLastTry(follower, undefined) + 1);
+  const taken = new Set(recent.flatMap(({ moves }) => moves.map(({ action }) => action)));
+  const due = listDueMoves(follower).filter(
+    (move) => !taken.has(move.action) && !namesDownNode(move),
+  );
+  const silent = due.find(({ action, sent }) => action.role === undefined && sent.length === 0);
+  // A timeout is nearly always enabled, so it is the cause only if nothing else is.
+  return silent ?? due.find(({ action }) => omissions.length === 0 && action.role === "timeout");
 };
 
 /** A retry is neglected if the node has not made it since it was last asked for anything. */

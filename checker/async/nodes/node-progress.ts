@@ -1,0 +1,121 @@
+// Checks that the nodes make progress once the faults have ended: in `nodes.eventually`, and for the
+// design's goals after the scenario has returned.
+
+import type { SourceLocation } from "../result.ts";
+import { describeValue } from "../run/describe-value.ts";
+import type { Simulation } from "../run/simulation.ts";
+import type { World } from "../world.ts";
+import { awaitGoals } from "./await-goals.ts";
+import type { DesignLink } from "./design-link.ts";
+
+/** The condition of `nodes.eventually` must hold through this last part of its time. */
+const STABLE_SHARE = 0.25;
+
+const EARLY_END_ADVICE =
+  "If the scenario stops short of this goal on purpose, list the goals to check in design.goals.";
+
+export class NodeProgress {
+  /** The latest call of `eventually`, which the scenario may not have awaited. */
+  #pending: Promise<void> | undefined;
+
+  constructor(
+    private readonly world: World,
+    private readonly simulation: Simulation,
+    private readonly names: readonly string[],
+    private readonly link: DesignLink | undefined,
+  ) {
+    if (link?.hasGoals) simulation.epilogue = () => this.#checkGoals(link);
+  }
+
+  eventually(name: string, holds: () => boolean, ms: number): Promise<void> {
+    const { world, simulation } = this;
+    if (typeof name !== "string" || typeof holds !== "function" || !(ms >= 0))
+      simulation.rejectUsage("nodes.eventually needs a name, a function and a duration in ms.");
+    const at = simulation.locate();
+    this.#endFaults();
+    simulation.coverage.nodes!.hasCheckedProgress = true;
+    const stableFromMs = Math.round(ms * (1 - STABLE_SHARE));
+    const stopWatching = this.#watchForLapses(holds, stableFromMs);
+    this.#pending = world.settled(ms).then(() => {
+      const lapseMs = stopWatching();
+      const value: unknown = holds();
+      // Nodes without timers will do nothing more, so what holds now holds for ever.
+      const isFinal = [...simulation.actors.values()].every(({ timers }) => timers.length === 0);
+      if (typeof value !== "boolean") {
+        const found = value instanceof Promise ? "a promise" : describeValue(value);
+        const message = `nodes.eventually: ${name} must return true or false, but it returned ${found}.`;
+        simulation.fail({ kind: "invalid", message }, at);
+      } else if (!value) {
+        this.#reportStall(name, `stalled: ${name} is false ${ms} ms after the faults end`, [], at);
+      } else if (lapseMs !== undefined && !isFinal) {
+        const headline = `unstable: ${name} is false until ${lapseMs} ms after the faults end, but must hold from ${stableFromMs} to ${ms} ms`;
+        this.#reportStall(name, headline, ["If it only needs more time, raise ms."], at);
+      }
+    });
+    return this.#pending;
+  }
+
+  /**
+   * Evaluates `holds` whenever time passes, from `fromMs` on. A state that lasts no time, such as one
+   * with a heartbeat in flight, does not count. The result ends that, and says when it was last false.
+   */
+  #watchForLapses(holds: () => boolean, fromMs: number): () => number | undefined {
+    const { simulation } = this;
+    const { clock, test } = simulation;
+    const startMs = clock.nowMs;
+    let isWatching = true;
+    let lapseMs: number | undefined;
+    const evaluate = (): void => {
+      try {
+        if (holds() === true) return;
+      } catch {
+        // It may read a node that is still restarting.
+      }
+      lapseMs = clock.nowMs - startMs;
+    };
+    clock.onMove(() => {
+      if (isWatching && clock.nowMs - startMs > fromMs) simulation.runIn(test.context, evaluate);
+    });
+    return () => {
+      isWatching = false;
+      return lapseMs;
+    };
+  }
+
+  async #checkGoals(link: DesignLink): Promise<void> {
+    const { world, simulation } = this;
+    const { clock } = simulation;
+    if (this.#pending !== undefined) await this.#pending;
+    else {
+      // A `world.settled` that was not awaited has its own error.
+      if (simulation.onSettled !== undefined) return;
+      // The scenario may have returned at once, and left the nodes to run.
+      if (clock.horizonMs > clock.nowMs) await world.settled(clock.horizonMs - clock.nowMs);
+      this.#endFaults();
+    }
+    const stall = await awaitGoals(world, simulation, link);
+    if (stall === undefined) link.noteGoalsMet();
+    else {
+      link.checkEndOfRun();
+      this.#reportStall(stall.goal.name, link.rename(stall.headline), [EARLY_END_ADVICE]);
+    }
+  }
+
+  #endFaults(): void {
+    const { simulation } = this;
+    simulation.faultsEndStep ??= simulation.step;
+    simulation.isolated.clear();
+    simulation.addNote("the faults end");
+    this.link?.noteEndOfFaults();
+  }
+
+  #reportStall(property: string, headline: string, advice: string[], at?: SourceLocation): void {
+    const { simulation, link } = this;
+    // A stall that comes from messages in the wrong order is better reported as that.
+    link?.checkOrder();
+    const down = this.names.filter((node) => simulation.getActor(node).isDead);
+    const causes = [...down.map((node) => `${node} stays down`), ...(link?.explainStall() ?? [])];
+    const message = [headline, ...causes, ...advice].join("\n");
+    simulation.fail({ kind: "violated", property, message }, at);
+  }
+}
