@@ -22,6 +22,11 @@ export type Trigger = "starts" | "gets a request" | "has a timer fire" | "has a 
 export class HeldStep implements StepEvents {
   readonly received: SpecMessage[] = [];
   readonly sent: SpecMessage[] = [];
+  /** The closes of sockets that the design may take in this step or later, but need not. */
+  readonly offered: SpecMessage[] = [];
+  readonly reconnectedPeers: string[] = [];
+  /** Whether it has the close event of a socket that is closed in the design already. */
+  hasOldClose = false;
   readonly triggers = new Set<Trigger>();
   crash: StepEvents["crash"];
   sentBeforeCrash = 0;
@@ -56,7 +61,11 @@ export class HeldStep implements StepEvents {
   describe(): string {
     const messages = this.received.map(formatSpecMessage).join(", ");
     const triggers = [...this.triggers].filter((one) => one !== "starts" || !this.crash);
-    const events = [...(messages ? [`receives ${messages}`] : []), ...triggers].join(", and ");
+    const events = [
+      ...(messages ? [`receives ${messages}`] : []),
+      ...(this.hasOldClose ? ["gets the close event of a socket that it has given up"] : []),
+      ...triggers,
+    ].join(", and ");
     const phrases = [events, this.crash && `crashes and ${this.crash}`].filter(Boolean);
     return `${this.node} ${phrases.join(", then ") || "reacts to something that the design leaves out"}`;
   }

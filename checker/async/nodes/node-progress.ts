@@ -1,15 +1,20 @@
 // Checks that the nodes make progress once the faults have ended: in `nodes.eventually`, and for the
 // design's goals after the scenario has returned.
 
-import type { SourceLocation } from "../result.ts";
+import { formatCount } from "../../report/text-layout.ts";
+import type { ScheduleStep, SourceLocation } from "../result.ts";
 import { describeValue } from "../run/describe-value.ts";
+import { formatTime } from "../run/pauses.ts";
 import type { Simulation } from "../run/simulation.ts";
 import type { World } from "../world.ts";
 import { awaitGoals } from "./await-goals.ts";
 import type { DesignLink } from "./design-link.ts";
+import type { NodeConnections } from "./node-connections.ts";
 
 /** The condition of `nodes.eventually` must hold through this last part of its time. */
 const STABLE_SHARE = 0.25;
+
+const MAX_SHOWN_WAIT_STEPS = 60;
 
 const EARLY_END_ADVICE =
   "If the scenario stops short of this goal on purpose, list the goals to check in design.goals.";
@@ -22,8 +27,12 @@ export class NodeProgress {
     private readonly world: World,
     private readonly simulation: Simulation,
     private readonly names: readonly string[],
-    private readonly link: DesignLink | undefined,
+    private readonly group: {
+      readonly link: DesignLink | undefined;
+      readonly connections: NodeConnections;
+    },
   ) {
+    const { link } = group;
     if (link?.hasGoals) simulation.epilogue = () => this.#checkGoals(link);
   }
 
@@ -93,12 +102,30 @@ export class NodeProgress {
       if (clock.horizonMs > clock.nowMs) await world.settled(clock.horizonMs - clock.nowMs);
       this.#endFaults();
     }
+    const firstStep = simulation.step;
+    simulation.choicesBeforeWait = simulation.path.choices.length;
     const stall = await awaitGoals(world, simulation, link);
     if (stall === undefined) link.noteGoalsMet();
     else {
       link.checkEndOfRun();
+      this.#foldWait(firstStep);
       this.#reportStall(stall.goal.name, link.rename(stall.headline), [EARLY_END_ADVICE]);
     }
+  }
+
+  /** A wait for a goal can have thousands of steps, which are idle timers or the same round again. */
+  #foldWait(firstStep: number): void {
+    const { trace, clock } = this.simulation;
+    if (trace === undefined) return;
+    const shown = trace.steps.slice(firstStep, firstStep + MAX_SHOWN_WAIT_STEPS);
+    const isActive = ({ notes, message }: ScheduleStep) =>
+      notes.length > 0 || message !== undefined;
+    const folded = trace.steps.splice(firstStep + Math.max(0, shown.findLastIndex(isActive)) + 1);
+    if (folded.length === 0) return;
+    const kind = folded.some(isActive) ? "" : ", in which no node does anything";
+    this.simulation.addNote(
+      `and ${formatCount(folded.length, "more step")} until ${formatTime(clock.nowMs)}${kind}`,
+    );
   }
 
   #endFaults(): void {
@@ -106,15 +133,22 @@ export class NodeProgress {
     simulation.faultsEndStep ??= simulation.step;
     simulation.isolated.clear();
     simulation.addNote("the faults end");
-    this.link?.noteEndOfFaults();
+    this.group.connections.noteEndOfFaults();
+    this.group.link?.noteEndOfFaults();
   }
 
   #reportStall(property: string, headline: string, advice: string[], at?: SourceLocation): void {
-    const { simulation, link } = this;
+    const { simulation } = this;
+    const { link, connections } = this.group;
     // A stall that comes from messages in the wrong order is better reported as that.
     link?.checkOrder();
     const down = this.names.filter((node) => simulation.getActor(node).isDead);
-    const causes = [...down.map((node) => `${node} stays down`), ...(link?.explainStall() ?? [])];
+    const causes = [
+      ...down.map((node) => `${node} stays down`),
+      ...connections.describeAbandoned(),
+      ...(link?.explainStall() ?? []),
+      ...connections.describeStaleWrite(),
+    ];
     const message = [headline, ...causes, ...advice].join("\n");
     simulation.fail({ kind: "violated", property, message }, at);
   }

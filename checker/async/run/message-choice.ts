@@ -89,7 +89,10 @@ export const createBatchChoice = (simulation: Simulation, batch: readonly Messag
     receiver.observe(`batch of ${batch.length}`);
     for (const other of others) simulation.addNote(other.text);
     simulation.runAsCallback(receiver.context, () => {
-      for (const each of batch) new MessageChoice(simulation, each, DELIVERED).take();
+      // The handler of one may destroy the connection, and with it the others.
+      for (const each of batch)
+        if (simulation.messages.includes(each))
+          new MessageChoice(simulation, each, DELIVERED).take();
     });
   };
   return {

@@ -14,6 +14,7 @@ const FAULT_REQUIREMENTS: Readonly<Record<Fault, string>> = {
   partition: "a call from a world.process to a remote object whose option faults allows it",
   crash: 'a process with the option crash: "stop" or crash: "restart"',
   late: "a pending call, timer or world.later() before the end of world.settled(ms)",
+  disconnect: "a node of world.nodes that calls connect",
   skew: "a process or a remote object that reads Date",
 };
 

@@ -59,6 +59,11 @@ export const updateOwed = (
     .slice(-MAX_OWED);
 };
 
+export const forgetOwed = (mailbox: Mailbox, receivers: readonly string[]): Mailbox =>
+  receivers.length === 0
+    ? mailbox
+    : { ...mailbox, owed: mailbox.owed.filter(({ receiver }) => !receivers.includes(receiver!)) };
+
 export const includesMessage = (messages: readonly SpecMessage[], { key }: SpecMessage): boolean =>
   messages.some((message) => message.key === key);
 

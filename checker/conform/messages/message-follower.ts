@@ -232,7 +232,8 @@ export class MessageFollower {
       step,
       goal,
       showsMemory: options.showsMemory(),
-      mayResend: ({ key }) => options.allowsResends && (this.#firstSent.get(key) ?? index) < index,
+      mayResend: ({ key, isStale = false }) =>
+        isStale || (options.allowsResends && (this.#firstSent.get(key) ?? index) < index),
       isExhausted: () => {
         this.#isCutOff ||= moves.work > this.#maxWork;
         return moves.work > this.#maxWork;

@@ -12,6 +12,8 @@ export interface NodeStep {
   /** Messages that the spec may handle in this step, but need not. */
   readonly offered?: readonly SpecMessage[];
   readonly sent: readonly SpecMessage[];
+  /** The nodes to which it has a new connection. What it has owed them was lost with the old one. */
+  readonly reconnectedPeers?: readonly string[];
   /** The types of message that the code sends to itself through the network, like any other. */
   readonly typesSentToSelf?: ReadonlySet<string>;
   /** Actions that are known not to be part of the step, such as timeouts if no timer has fired. */

@@ -8,6 +8,7 @@ import {
   scenario,
   scenarioText,
 } from "../../../../checker/async/index.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { loses, mapOf, ordered, range, record, spec } from "../../../../specs/language/index.ts";
 import { exploreWithoutShrinking } from "./find-failure.ts";
 
@@ -123,6 +124,25 @@ test("an ignored message fails if the design loses none, and otherwise warns", a
   expect(warnings).toContain(
     "a node ignores some Put on which the design's copy acts; that passes as a loss",
   );
+});
+
+test("a node may ignore a message that the design has dropped with clear, but no other", async () => {
+  const retracting = () => {
+    const design = mirror({});
+    const effect = (s: Untyped) => {
+      s.network.clear({ value: 1 });
+      s.network.send({ type: "Put", from: 1, to: 2, value: ++s.node[1].value });
+    };
+    return spec({ ...design, actions: { ...design.actions, write: { effect } } } as Untyped);
+  };
+  const ignoring = (ignored: number) =>
+    run({
+      design: { spec: retracting },
+      copy: (_, me, { value }) => void (value !== ignored && (me.value = value)),
+    });
+  const result = await ignoring(1);
+  expect([result.verdict, result.warnings], scenarioText(result)).toEqual(["verified", undefined]);
+  expect((await ignoring(2)).message).toMatch(/loses no messages.*\n2 receives Put\(.*value=2/);
 });
 
 test("a message that a node puts off until a timer fires passes", async () => {

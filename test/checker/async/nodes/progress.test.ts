@@ -201,8 +201,10 @@ test.each(["saved", "once", "often", "lasting"] as const)(
 );
 
 test("a stall names the step that the code does not take, and its line replays it", async () => {
-  const definition = build({ tries: 2, intervalsMs: [1000] });
-  const { message, schedule } = (await exploreWithoutShrinking(definition)).counterexample!;
+  const definition = build({ tries: 2, intervalsMs: [150] });
+  const { message, schedule, steps } = (await exploreWithoutShrinking(definition)).counterexample!;
+  expect(steps.at(-1)!.notes.at(-1)).toMatch(/^and \d+ more steps .* no node does anything$/);
+  expect(Math.max(steps.length, schedule.split(" ").length)).toBeLessThan(40);
   expect(message).toMatch(
     /^stalled: the design's goal saved is not met \d+ ms after the faults end/,
   );

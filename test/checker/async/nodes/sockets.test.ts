@@ -1,0 +1,424 @@
+// Nodes with sockets: a feed that is compared with its design, and small scripts without one.
+import { describe, expect, test } from "vitest";
+import {
+  type ExploreOptions,
+  type NodeContext,
+  type NodeSocket,
+  type NodesDesign,
+  replay,
+  scenario,
+  scenarioText,
+} from "../../../../checker/async/index.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import {
+  boolean,
+  breaks,
+  ids,
+  mapOf,
+  oneOf,
+  ordered,
+  range,
+  record,
+  restarts,
+  spec,
+} from "../../../../specs/language/index.ts";
+import { feed } from "../../../language/connections/feed.ts";
+import { exploreWithoutShrinking } from "./find-failure.ts";
+
+type FeedVariant =
+  | "backs off for 30 seconds"
+  | "closes the old socket"
+  | "terminates the old socket"
+  | "detaches on any close"
+  | "reads the old socket"
+  | "resumes only once"
+  | "resumes from the start"
+  | "resumes twice"
+  | "gives up after a failed attempt"
+  | "connects on an error and on the close";
+
+const startFeedClient = ({ connect }: NodeContext, variant?: FeedVariant) => {
+  const client = { seen: 0 };
+  let opens = 0;
+  const dial = () => {
+    const socket = connect("server");
+    const redial = () => setTimeout(dial, variant === "backs off for 30 seconds" ? 30_000 : 100);
+    const seen = () => (variant === "resumes from the start" ? 0 : client.seen);
+    const resume = () => socket.send(JSON.stringify({ type: "Resume", seen: seen() }));
+    let wasOpen = false;
+    socket.onopen = () => {
+      wasOpen = true;
+      if (opens++ === 0 || variant !== "resumes only once") resume();
+      if (variant === "resumes twice") setTimeout(resume, 10);
+    };
+    socket.onmessage = () => void client.seen++;
+    socket.onclose = () => (wasOpen || variant !== "gives up after a failed attempt") && redial();
+    if (variant === "connects on an error and on the close") socket.onerror = redial;
+  };
+  dial();
+  return { view: () => ({ client }) };
+};
+
+const startFeedServer = (variant?: FeedVariant) => {
+  let newest: NodeSocket | undefined;
+  let attached: NodeSocket | undefined;
+  let sent = 0;
+  setInterval(() => sent < 3 && attached?.send(JSON.stringify({ type: "Event", n: ++sent })), 200);
+  const accept = (socket: NodeSocket) => {
+    if (variant === "closes the old socket") newest?.close();
+    if (variant === "terminates the old socket") newest?.terminate();
+    [newest, attached] = [socket, undefined];
+    socket.on("message", (data) => {
+      if (socket === newest || variant === "reads the old socket")
+        [attached, sent] = [socket, JSON.parse(data).seen];
+    });
+    socket.on("close", () => {
+      if (socket === newest || variant === "detaches on any close") attached = undefined;
+    });
+  };
+  return { accept, view: () => ({ server: { attached: attached !== undefined, sent } }) };
+};
+
+const FEED = { spec: feed, constants: { events: 3, checksSocket: true } };
+
+const buildFeed = (variant?: FeedVariant, options?: ExploreOptions) =>
+  scenario(
+    async (world) => {
+      world.nodes({
+        names: ["client", "server"],
+        design: FEED,
+        start: (context) =>
+          context.name === "client" ? startFeedClient(context, variant) : startFeedServer(variant),
+      });
+      await world.settled(1000);
+    },
+    { expect: "no violation", ...options },
+  );
+
+describe("a feed", () => {
+  test.each<FeedVariant | undefined>([
+    undefined,
+    "backs off for 30 seconds",
+    "closes the old socket",
+    "terminates the old socket",
+  ])("that is correct passes quietly: %s", async (variant) => {
+    const result = await exploreWithoutShrinking(buildFeed(variant), { randomSchedules: 30 });
+    expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+    expect([result.bounds.faults, result.nodes!.goals]).toEqual([{ disconnect: 2 }, ["allSeen"]]);
+  });
+
+  test.each<[FeedVariant, RegExp]>([
+    ["detaches on any close", /server receives ServerCloses\(.*replaced=true\)/],
+    ["reads the old socket", /server writes .* although it has a newer connection/],
+    ["resumes only once", /client does not send Resume.*resume\(ClientOpens/],
+    ["resumes from the start", /the code .* sends Resume\(.*seen=0\)/],
+    ["resumes twice", /client has a timer fire\nthe code .* sends Resume/],
+    ["gives up after a failed attempt", /^stalled.*\nclient does not connect to server again/],
+    ["connects on an error and on the close", /^client opens a second connection to server/],
+  ])("that %s is violated, and its line replays that", async (variant, cause) => {
+    const { counterexample } = await exploreWithoutShrinking(buildFeed(variant));
+    const { kind, message, schedule } = counterexample!;
+    expect([kind, message]).toEqual(["violated", expect.stringMatching(cause)]);
+    const replayed = await replay(buildFeed(variant), schedule);
+    expect(replayed).toMatchObject({ exact: true, failure: { message } });
+  });
+
+  test("has no breaks with disconnect: 0", async () => {
+    const options = { faults: { disconnect: 0 }, randomSchedules: 5 };
+    const result = await exploreWithoutShrinking(buildFeed("resumes only once", options));
+    expect(result.isAsExpected, scenarioText(result)).toBe(true);
+  });
+});
+
+/** A client posts until it has an answer, and the server counts that post once. */
+const counter = ({ hasRestarts = false }) => {
+  const [Client, Server] = [oneOf("client"), ids("server", 1)];
+  const messages = { Post: { from: Client, to: Server }, Ack: { from: Server, to: Client } };
+  const network = ordered({ messages, atMost: 1 });
+  const socket = breaks(network, { client: Client, server: Server });
+  const server = mapOf(Server, record({ count: range(0, 2) }));
+  return spec({
+    name: "counter",
+    state: { client: record({ online: boolean, done: boolean }), server, network },
+    init: { client: { online: false, done: false }, server: { count: 0 }, network: [] },
+    actions: {
+      socket,
+      post: {
+        params: socket.clientOpens,
+        effect: (s, { client: from, server: to }) => {
+          s.client.online = true;
+          if (!s.client.done) s.network.send({ type: "Post", from, to });
+        },
+      },
+      offline: { params: socket.clientCloses, effect: (s) => void (s.client.online = false) },
+      count: {
+        params: { m: network.any("Post") },
+        effect: (s, { m }) => {
+          s.server[m.to].count = 1;
+          s.network.reply(m, { type: "Ack" });
+        },
+      },
+      finish: {
+        params: { m: network.any("Ack") },
+        effect: (s, { m }) => {
+          s.network.consume(m);
+          s.client.done = true;
+        },
+      },
+      ...(hasRestarts && { restart: restarts(server, {}) }),
+    },
+  });
+};
+
+interface CounterSetup {
+  readonly hasRestarts?: boolean;
+  readonly queuesPerSocket?: boolean;
+  /** The client gives its socket up after 300 ms. */
+  readonly timeout?: "cleans up at once" | "cleans up on the close" | "cleans up twice";
+  /** The server answers after 200 ms on the same socket, or sooner on the next one. */
+  readonly acksLate?: "on its socket" | "on the next socket";
+}
+
+const startCounterClient = ({ connect }: NodeContext, { timeout }: CounterSetup) => {
+  const client = { online: false, done: false };
+  const dial = () => {
+    const socket = connect("server1");
+    let isGivenUp = false;
+    const cleanUp = () => {
+      client.online = false;
+      if (!isGivenUp) setTimeout(dial, 50);
+      isGivenUp = true;
+    };
+    socket.onopen = () => {
+      client.online = true;
+      if (!client.done) socket.send('{"type":"Post"}');
+    };
+    socket.onmessage = () => void (client.done = true);
+    socket.onclose = () => (!isGivenUp || timeout === "cleans up twice") && cleanUp();
+    const giveUp = () => {
+      socket.close();
+      if (timeout !== "cleans up on the close" && !isGivenUp) cleanUp();
+    };
+    if (timeout) setTimeout(giveUp, 300);
+  };
+  dial();
+  return { view: () => ({ client }) };
+};
+
+const startCounterServer = async (
+  { store }: NodeContext,
+  { queuesPerSocket, acksLate }: CounterSetup,
+) => {
+  const server = { count: (await store.get("count")) ?? 0 };
+  const shared = { tail: Promise.resolve() };
+  let owesAck = false;
+  const accept = (socket: NodeSocket) => {
+    const ack = () => {
+      owesAck = false;
+      socket.send('{"type":"Ack"}');
+    };
+    if (owesAck && acksLate === "on the next socket") ack();
+    const queue = queuesPerSocket ? { tail: Promise.resolve() } : shared;
+    const handle = async () => {
+      if (server.count === 0) {
+        await store.set("count", 1);
+        server.count++;
+      }
+      owesAck = true;
+      if (acksLate) setTimeout(() => owesAck && ack(), 200);
+      else ack();
+    };
+    socket.onmessage = () => void (queue.tail = queue.tail.then(handle));
+  };
+  return { accept, view: () => ({ server }) };
+};
+
+const runCounter = (setup: CounterSetup, options?: ExploreOptions) =>
+  exploreWithoutShrinking(
+    scenario(async (world) => {
+      world.nodes<Untyped>({
+        names: ["client", "server1"],
+        design: { spec: counter, constants: { hasRestarts: setup.hasRestarts ?? false } },
+        start: (context) =>
+          (context.name === "client" ? startCounterClient : startCounterServer)(context, setup),
+      });
+      await world.settled(1000);
+    }),
+    { expect: "no violation", ...options },
+  );
+
+describe("a counter", () => {
+  test.each<CounterSetup>([
+    {},
+    { hasRestarts: true },
+    { acksLate: "on its socket" },
+    { timeout: "cleans up at once", hasRestarts: true },
+    { timeout: "cleans up on the close", hasRestarts: true },
+  ])("with %j passes quietly", async (setup) => {
+    const result = await runCounter(setup, { randomSchedules: 50 });
+    expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+  });
+
+  test.each([1, 2, 3])(
+    "whose handlers of two connections overlap is caught in the default schedules of seed %i",
+    async (seed) => {
+      const { message } = await runCounter({ queuesPerSocket: true }, { seed: 1000 * seed });
+      expect(message).toMatch(/receives .*Post.*Post.*\nthe code +sets server.*count to 2/);
+    },
+  );
+
+  test("whose late close event undoes the next connection is violated", async () => {
+    const { message } = await runCounter({ timeout: "cleans up twice" });
+    expect(message).toContain("client gets the close event of a socket that it has given up");
+  });
+
+  test("may not send on a new connection what it has owed the old one", async () => {
+    const { message } = await runCounter({ acksLate: "on the next socket" });
+    expect(message).toMatch(/does not allow this step\n.*\nthe code .* sends Ack/);
+  });
+});
+
+type Script = (context: NodeContext, log: (entry: unknown) => void) => unknown;
+type Accept = (socket: NodeSocket, log: (entry: unknown) => void) => unknown;
+
+/** Runs a client and a server without a design. */
+const runScript = async (
+  client: Script,
+  accept: Accept | undefined,
+  { design, ...options }: ExploreOptions & { design?: NodesDesign } = {},
+) => {
+  const logs = new Set<string>();
+  const result = await exploreWithoutShrinking(
+    scenario(async (world) => {
+      const entries: unknown[] = [];
+      const log = (entry: unknown) => void entries.push(entry);
+      world.nodes({
+        names: ["client", "server"],
+        ...(design && { design }),
+        start(context) {
+          if (context.name === "client") client(context, log);
+          return { log, ...(accept && { accept: (socket: NodeSocket) => accept(socket, log) }) };
+        },
+      });
+      await world.settled();
+      logs.add(entries.join(" "));
+    }),
+    { faults: { disconnect: 0, late: 0 }, randomSchedules: 0, ...options },
+  );
+  return { ...result, logs: [...logs].sort() };
+};
+
+describe("a socket", () => {
+  test("can come from a class like WebSocket, which the code may extend", async () => {
+    const { logs } = await runScript(
+      ({ WebSocket }, log) => {
+        class Named extends WebSocket {
+          name = "named";
+        }
+        const socket: Untyped = Reflect.construct(Named, ["wss://server:8443/chat?room=1"]);
+        socket.onopen = () =>
+          log([socket.name, socket instanceof Named, socket.readyState === WebSocket.OPEN]);
+      },
+      (socket, log) => log(socket.url),
+    );
+    expect(logs).toEqual(["wss://server:8443/chat?room=1 named,true,true"]);
+  });
+
+  test("copies bytes, and gives each style of listener its form of the data", async () => {
+    const { logs } = await runScript(
+      ({ connect }, log) => {
+        const socket = connect("server");
+        socket.binaryType = "arraybuffer";
+        socket.onmessage = ({ data }) => log(typeof data === "string" ? data : data.byteLength);
+        socket.addEventListener("open", () => {
+          const bytes = new Uint8Array([0, 1, 2]);
+          socket.send(bytes.subarray(1));
+          bytes.fill(9);
+          socket.send("text");
+        });
+      },
+      (socket) =>
+        socket.on("message", (data: Buffer, isBinary) =>
+          socket.send(isBinary && data[0] === 1 ? data : `${Buffer.isBuffer(data)}:${data}`),
+        ),
+    );
+    expect(logs).toEqual(["2 true:text"]);
+  });
+
+  test("answers a ping, and passes on the code and the reason of a close", async () => {
+    const { logs } = await runScript(
+      ({ connect }, log) => {
+        connect("server").onclose = ({ code, reason, wasClean }) => log([code, reason, wasClean]);
+      },
+      (socket) => socket.once("pong", (data) => socket.close(4000, `${data}`)).ping("bye"),
+    );
+    expect(logs).toEqual(["4000,bye,true"]);
+  });
+
+  test("reads nothing after close() in a browser's style, unlike in that of ws", async () => {
+    const { logs } = await runScript(
+      ({ connect }, log) => {
+        const socket = connect("server");
+        socket.onopen = () => socket.close();
+        socket.onmessage = () => log("browser");
+        socket.on("message", () => log("ws"));
+      },
+      (socket) => socket.send("hello"),
+    );
+    expect(logs).toEqual(["ws"]);
+  });
+
+  test("delivers a prefix after a break, also without a design", async () => {
+    const { logs, verdict } = await runScript(
+      ({ connect }, log) => {
+        const socket = connect("server");
+        socket.onmessage = ({ data }) => log(data);
+        socket.onclose = ({ code }) => log(code);
+      },
+      (socket) => [socket.send("a"), socket.send("b")],
+      { faults: { late: 0 } },
+    );
+    expect([verdict, logs]).toEqual(["verified", ["1006", "a 1006", "a b", "a b 1006"]]);
+  });
+
+  test("in the style of ws that has no listener for errors gets a warning", async () => {
+    const client: Script = ({ connect }) => connect("server").on("message", () => {});
+    const { warnings } = await runScript(client, () => {}, { faults: { disconnect: 1 } });
+    expect(warnings).toEqual([expect.stringMatching(/^client does not listen for "error"/)]);
+  });
+
+  test("throws if the code sends before it is open", async () => {
+    const { message } = await runScript(
+      ({ connect }) => connect("server").send("early"),
+      () => {},
+    );
+    expect(message).toBe("client threw: send was called before the socket opened");
+  });
+
+  const dial: Script = ({ connect }) => connect("server");
+  const withoutBreaks = () => {
+    const network = ordered({
+      between: oneOf("client", "server"),
+      messages: { Hi: {} },
+      atMost: 1,
+    });
+    const actions = { wait: { effect: () => {} } };
+    return spec({ name: "plain", state: { network }, init: { network: [] }, actions });
+  };
+
+  test.each<[string, Script, NodesDesign | undefined, string]>([
+    ["a server without accept", dial, undefined, "the method accept(socket, from)"],
+    ["an unknown node", ({ connect }) => connect("db"), undefined, "db is no node"],
+    ["an unknown host", ({ WebSocket }) => new WebSocket("/a"), undefined, "such as ws://server/"],
+    ["a design without breaks", dial, { spec: withoutBreaks }, "Add breaks(network"],
+    [
+      "a message beside the design's connections",
+      ({ send }) => send("server", { type: "Resume", seen: 0 }),
+      FEED,
+      "Use connect and accept",
+    ],
+  ])("with %s is an error that says what to do", async (_, client, design, text) => {
+    const { verdict, message } = await runScript(client, undefined, design && { design });
+    expect([verdict, message]).toEqual(["error", expect.stringContaining(text)]);
+  });
+});
