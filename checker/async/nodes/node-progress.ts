@@ -120,7 +120,7 @@ export class NodeProgress {
     const shown = trace.steps.slice(firstStep, firstStep + MAX_SHOWN_WAIT_STEPS);
     const isActive = ({ notes, message }: ScheduleStep) =>
       notes.length > 0 || message !== undefined;
-    const folded = trace.steps.splice(firstStep + Math.max(0, shown.findLastIndex(isActive)) + 1);
+    const folded = trace.truncate(firstStep + Math.max(0, shown.findLastIndex(isActive)) + 1);
     if (folded.length === 0) return;
     const kind = folded.some(isActive) ? "" : ", in which no node does anything";
     this.simulation.addNote(

@@ -15,7 +15,8 @@ const describeChecks = ({ nodes, requests = [] }: ScenarioResult): string[] => {
   const statuses = [...new Set(requests.flatMap((request) => request.statuses))]
     .filter(Boolean)
     .sort((a, b) => a - b);
-  const checks = `every assertion${nodes?.design ? `, and each step matches ${nodes.design}` : ""}`;
+  const goals = (nodes?.goals ?? []).map((goal) => `, ${goal}`).join("");
+  const checks = `every assertion${goals}${nodes?.design ? `, and each step matches ${nodes.design}` : ""}`;
   if (statuses.length === 0) return [checks];
   return [`${checks}; the requests gave ${joinNames(statuses.map(String))}`, checks];
 };

@@ -40,6 +40,11 @@ export class Trace {
     });
   }
 
+  /** Keeps only so many steps, and returns the others. */
+  truncate(length: number): RecordedStep[] {
+    return this.#steps.splice(length);
+  }
+
   /** Adds the state of the remote objects to the last step. */
   recordState(actors: Iterable<Actor>): void {
     const { state } = this.lastStep!;

@@ -165,6 +165,7 @@ test("nodes get the faults of their design if the scenario names none", async ()
   const result = await expectPass({ crash: "restarts" });
   expect(result.bounds.faults).toEqual({ lose: 4, crash: 2 });
   expect(result.warnings).toBeUndefined();
+  expect(scenarioText(result)).toMatch(/\n {2}goals met +saved\n/);
   const { verdict, message } = await run({ crash: "restarts", forgets: true });
   expect([verdict, message]).toEqual(["violated", expect.stringContaining("restarts")]);
 });
@@ -178,6 +179,11 @@ test.each<[ExploreOptions, object]>([
 ])("the options %j give the faults %j", async (options, faults) => {
   const result = await expectPass({ crash: "restarts", options: { ...options, slowSchedules: 0 } });
   expect(result.bounds.faults).toEqual(faults);
+});
+
+test("a verified result lists the goals that were met", async () => {
+  const result = await run({ options: { exhaustive: true, faults: { late: 0, lose: 0 } } });
+  expect(scenarioText(result)).toMatch(/holds +every assertion, saved, and each step matches/);
 });
 
 test("a node that never recovers in the design stays down by default", async () => {
