@@ -6,7 +6,10 @@ import { INTERNAL } from "../../specs/language/process-metadata.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { getDerivedTypes } from "../../specs/language/types/derived.ts";
 import type { Model } from "../model/definition/model.ts";
-import { listPartsWithInternals } from "../model/definition/part-internals.ts";
+import {
+  listGeneratedVariables,
+  listPartsWithInternals,
+} from "../model/definition/part-internals.ts";
 import { asSchema } from "../model/schema/schema.ts";
 import type { Json, Trace } from "../result.ts";
 import type { RecordedState } from "../trace/derived-values.ts";
@@ -49,10 +52,23 @@ export const formatDerivedValues = (
   return [...values, ...errors].map((line) => `${line}  (derived)`);
 };
 
+const omitGenerated = <T>(
+  byVariable: Readonly<Record<string, T>>,
+  spec: AnySpec,
+): Record<string, T> => {
+  const generated = listGeneratedVariables(spec);
+  return Object.fromEntries(
+    Object.entries(byVariable).filter(([name]) => !generated.includes(name)),
+  );
+};
+
 /** Merges the derived values into the state, so that a page can draw them like variables. */
-export const getShownState = ({ state, derived, derivedErrors = {} }: RecordedState): JsonState => {
+export const getShownState = (
+  { state, derived, derivedErrors = {} }: RecordedState,
+  spec: AnySpec,
+): JsonState => {
   const errors = Object.entries(derivedErrors).map(([name, text]) => [name, `error: ${text}`]);
-  return { ...state, ...derived, ...Object.fromEntries(errors) };
+  return { ...omitGenerated(state, spec), ...derived, ...Object.fromEntries(errors) };
 };
 
 /** Returns the shapes of the members of `getShownState`. */
@@ -62,15 +78,16 @@ export const getShownShapes = (model: Model): Readonly<Record<string, Shape>> =>
     name,
     Object.hasOwn(types, name) ? toShape(asSchema(types[name])) : { kind: "derived" },
   ]);
-  return { ...getVariableShapes(model), ...Object.fromEntries(shapes) };
+  return { ...omitGenerated(getVariableShapes(model), model.spec), ...Object.fromEntries(shapes) };
 };
 
-/** Removes what the spec lists as `hidden`, and the internal fields of a program's parts. */
+/** Removes what the spec lists as `hidden`, and what the language adds to its state. */
 export const omitHiddenBySpec = (trace: Trace, spec: AnySpec | undefined): Trace =>
   spec === undefined
     ? trace
     : omitHiddenVariables(trace, [
         ...(spec.hidden ?? []),
+        ...listGeneratedVariables(spec),
         ...listPartsWithInternals(spec).map((part) => `${part}.${INTERNAL}`),
       ]);
 

@@ -1,5 +1,6 @@
 // Finds the line of the user's code that an error came from, using its stack trace or its message.
 
+import { isSameAction } from "../../specs/language/generated.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { readModuleSources } from "../loader/source-text.ts";
 import { fileUrlToPath, PACKAGE_ROOT, relative, resolve, sep } from "../platform/files.ts";
@@ -126,7 +127,7 @@ const findActionInMessage = (
     : undefined;
   if (action === undefined || !Object.hasOwn(spec.actions, action)) return undefined;
   const { base } = instance as Partial<Mutant<AnySpec>>;
-  return base === undefined || base.spec.actions[action] === spec.actions[action]
+  return base === undefined || isSameAction(base.spec.actions[action], spec.actions[action])
     ? action
     : undefined;
 };

@@ -1,6 +1,7 @@
 // Quotes an action as a mutant runs it: the spec's text, with the mutant's code in place of the
 // parts that it replaces.
 import type { Node } from "@babel/types";
+import { getWrittenAction } from "../../specs/language/generated.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { getProcessAction } from "../../specs/language/process-metadata.ts";
 import { removeCounters } from "../loader/captures/function-source.ts";
@@ -46,8 +47,9 @@ const findUnmutated = (instance: Instance<AnySpec>): Instance<AnySpec> => {
   return base === undefined ? instance : findUnmutated(base);
 };
 
-/** The action of a process wraps the guard and the effect that its author wrote. */
-const getParts = (action: Untyped): Untyped => getProcessAction(action)?.step?.written ?? action;
+/** A process, `running` and `breaks` wrap the guard and the effect that the author wrote. */
+const getParts = (action: Untyped): Untyped =>
+  getProcessAction(action)?.step?.written ?? getWrittenAction(action);
 
 const listReplacements = (
   written: Untyped,

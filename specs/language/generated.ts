@@ -59,9 +59,23 @@ const removeWrappers = (action: Untyped): Untyped => {
   return { ...members, upon, effect: unwrap(effect), ...(guard !== undefined && { guard: written }) };
 };
 
+export const getWrittenAction = (action: Untyped): Untyped => removeWrappers(removeConditions(action));
+
+const hasSameMembers = (one: Untyped, other: Untyped): boolean =>
+  Object.keys({ ...one, ...other }).every((name) => one[name] === other[name]);
+
+/** Whether the author wrote the same for both. Each compilation makes new objects, so their identity does not tell. */
+export const isSameAction = (one: Untyped, other: Untyped): boolean => {
+  if (isGenerated(one) && isGenerated(other)) return true;
+  const [{ guard, ...members }, { guard: otherGuard, ...otherMembers }] = [one, other].map(
+    (each) => getWrittenAction(each) ?? {},
+  );
+  const areNamed = typeof guard === "object" && typeof otherGuard === "object";
+  return hasSameMembers(members, otherMembers) && (areNamed ? hasSameMembers(guard, otherGuard) : guard === otherGuard);
+};
+
 /** Returns the actions as their author wrote them. */
-export const getWrittenActions = ({ actions = {} }: Untyped): Untyped =>
-  mapValues(removeGenerated(actions), (action) => removeWrappers(removeConditions(action)));
+export const getWrittenActions = ({ actions = {} }: Untyped): Untyped => mapValues(removeGenerated(actions), getWrittenAction);
 
 /** Returns the spec as its author wrote it. */
 export const getWrittenSpec = (spec: Untyped): Untyped => ({

@@ -14,7 +14,9 @@ const retries = readFileSync(
   join(import.meta.dirname, "../bench/merged/crowded-retries.ts"),
   "utf8",
 );
+const feed = readFileSync(join(import.meta.dirname, "../language/connections/feed.ts"), "utf8");
 const project = createProject([
+  { name: "feed.ts", text: feed.replace("../../../specs/language/index.ts", "quorate") },
   { name: "lock.ts", text: brokenSpec },
   { name: "retries.ts", text: retries.replace("../../../specs/language/index.ts", "quorate") },
 ]);
@@ -23,6 +25,7 @@ let quorate: typeof inNode;
 let specs: {
   broken: inNode.Instance<inNode.AnySpec>;
   crowded: inNode.Instance<inNode.AnySpec>;
+  feed: (constants: { events: number; checksSocket: boolean }) => inNode.AnySpec;
   twoPhaseCommit: typeof twoPhaseCommit;
 };
 
@@ -34,7 +37,8 @@ beforeAll(async () => {
      import { twoPhaseCommit } from "quorate/specs/commit/two-phase-commit";
      import { two as broken } from "./lock.ts";
      import { crowded } from "./retries.ts";
-     globalThis.bundled = { quorate, specs: { broken, crowded, twoPhaseCommit } };`,
+     import { feed } from "./feed.ts";
+     globalThis.bundled = { quorate, specs: { broken, crowded, feed, twoPhaseCommit } };`,
   );
   const record = (message: string) => void warnings.push(message);
   const { output } = (await build({
@@ -86,6 +90,13 @@ test("a check finds a counterexample and prints it", async () => {
 test("the engine auto proves liveness with merged messages", async () => {
   const result = await quorate.check(specs.crowded, { engine: "auto", states: 100 });
   expect(result, result.message).toMatchObject({ verdict: "verified", states: 100 });
+});
+
+test("a design with breaks gets its verdicts, and its trace words the break", async () => {
+  const checkFeed = (checksSocket: boolean) =>
+    quorate.check(quorate.instance(specs.feed, { events: 2, checksSocket }));
+  expect(quorate.resultText(await checkFeed(false))).toContain("from client to server breaks");
+  expect((await checkFeed(true)).verdict).toBe("verified");
 });
 
 test("a simulation finds it too", async () => {

@@ -54,7 +54,7 @@ const handleInput = (walker: Walker, instance: AnyInstance, command: string): re
   if (command === "s") return formatShownState(walker.trace().steps.at(-1)!, instance.spec);
   if (command === "r") return formatDisabledSteps(walker, instance);
   if (command.startsWith("p ")) {
-    const state = getShownState(recordState(walker.model, walker.state));
+    const state = getShownState(recordState(walker.model, walker.state), walker.model.spec);
     return [evaluateExpression(command.slice(2), state, buildExpressionScope(walker.model))];
   }
   if (command === "b") {

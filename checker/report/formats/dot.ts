@@ -1,13 +1,13 @@
 // Exports a trace as a Graphviz graph. Each state is a node that shows what its step changed.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Trace } from "../../result.ts";
-import { formatShownChanges, formatShownState, omitHiddenVariables } from "../shown-state.ts";
+import { formatShownChanges, formatShownState, omitHiddenBySpec } from "../shown-state.ts";
 import { escapeControlCharacters } from "../text-layout.ts";
 import { formatAction } from "../value-text.ts";
 import { formatEnding, isWitnessRun } from "../witness-run.ts";
 
 export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => {
-  const { steps, loop, verdict } = omitHiddenVariables(trace, spec.hidden);
+  const { steps, loop, verdict } = omitHiddenBySpec(trace, spec);
   const hasEnding = verdict !== "incomplete" && loop === undefined;
   const color = isWitnessRun(trace) ? "darkgreen" : "red";
   const nodes = steps.map((step, i) => {

@@ -2,6 +2,7 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Trace } from "../../result.ts";
+import { formatConnectionStep } from "../connection-text.ts";
 import { formatDerivedValues } from "../shown-state.ts";
 import { findProcesses, getVariableShapes } from "../state-shape.ts";
 import { getVariableSchema } from "../state-text.ts";
@@ -66,10 +67,9 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
     });
 
   const stepLines = trace.steps.flatMap(({ action, args }, i) => {
-    const actionNote =
-      i === 0
-        ? []
-        : [note(getParticipant(steps[i].by), `${i} ${formatAction(action, args, model.spec)}`)];
+    const title =
+      formatConnectionStep({ action, args }, model.spec) ?? formatAction(action, args, model.spec);
+    const actionNote = i === 0 ? [] : [note(getParticipant(steps[i].by), `${i} ${title}`)];
     // Draw received messages before the action, and sent messages after it.
     const drawn = arrows(i);
     const isSent = (line: string) => line.includes("--)");

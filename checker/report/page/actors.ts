@@ -45,7 +45,7 @@ const findActor = (
   processes: readonly Process[],
 ): string | undefined => {
   const { by, fault, environment } = events[step];
-  if (step === 0 || fault === "loses" || fault === "duplicates") return by;
+  if (step === 0 || fault === "loses" || fault === "duplicates" || fault === "breaks") return by;
   if (getProcessAction(model.spec.actions[action]) !== undefined) return by;
   const parameter = model.actions.find(({ name }) => name === action)?.by;
   if (typeof parameter === "string") {

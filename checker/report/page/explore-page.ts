@@ -25,12 +25,12 @@ export const renderExplorePage = (
 ): string => {
   const { model, state } = walker;
   const { possible } = walker.choices();
-  const current = getShownState(recordState(model, state));
+  const current = getShownState(recordState(model, state), model.spec);
   const choices = listRouteSegments(possible).map(({ turn, choice }) => ({
     turn,
     ...toNamedStep(choice),
     ...(choice.action.environment && { environment: true }),
-    patch: diffJson(current, getShownState(recordState(model, choice.after))),
+    patch: diffJson(current, getShownState(recordState(model, choice.after), model.spec)),
   }));
   const trace = walker.trace();
   const explore = {
@@ -73,6 +73,7 @@ const listInitialStates = ({ model }: Walker, current: Json) =>
           current,
           getShownState(
             recordState(model, buildState(model.variables, initial, `${model.spec.name}: init`)),
+            model.spec,
           ),
         ),
       }));

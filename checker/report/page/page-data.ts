@@ -81,7 +81,7 @@ export interface TraceFacts {
   /** The members of each state that are derived values, and not variables. */
   readonly derived?: readonly string[];
   readonly messages: readonly TracedMessage[];
-  /** The messages that a full network dropped as they were sent, if there are any. */
+  /** The messages that were dropped as they were sent, if there are any. */
   readonly dropped?: readonly DroppedSend[];
   readonly transfers?: readonly Transfer[];
   readonly steps: readonly StepEvent[];

@@ -63,7 +63,7 @@ export const buildStateGraph = (model: Model, maxStates: number): StateGraph | u
       return { to: addState(choice.after, index), call: formatAction(action, args) };
     });
     states.push({
-      state: getShownState(recordState(model, state)),
+      state: getShownState(recordState(model, state), model.spec),
       ...(before !== undefined && { before }),
       witnesses,
       steps,

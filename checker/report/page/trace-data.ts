@@ -10,6 +10,7 @@ import { createActionFinder } from "../../source/mutant-source.ts";
 import { findInstanceModule } from "../../source/spec-location.ts";
 import { listLivenessReads } from "../../trace/explain/explain-violation.ts";
 import { NO_COLORS } from "../colors.ts";
+import { formatConnectionStep } from "../connection-text.ts";
 import { createReportContext, type ReportContext } from "../context.ts";
 import { listDroppedSends } from "../dropped-sends.ts";
 import { explainViolation, formatReasons } from "../explanation.ts";
@@ -25,7 +26,7 @@ import { buildReasons } from "./reasons.ts";
 
 /** Builds the data that browser/trace-main.ts renders. */
 export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData => {
-  const states = trace.steps.map(getShownState);
+  const states = trace.steps.map((step) => getShownState(step, model.spec));
   const { derived, hidden = [] } = model.spec;
   const { processes, events, messages, transfers } = findLanes(
     trace,
@@ -64,11 +65,11 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
         listPileUpRemedies(trace, () => model),
       ),
   };
-  const steps = trace.steps.map(({ action, args }, i) => ({
-    action,
-    args,
-    patch: i === 0 ? [] : diffJson(states[i - 1], states[i]),
-  }));
+  const steps = trace.steps.map(({ action, args }, i) => {
+    const title = formatConnectionStep({ action, args }, model.spec);
+    const patch = i === 0 ? [] : diffJson(states[i - 1], states[i]);
+    return { action, args, patch, ...(title !== undefined && { title }) };
+  });
   const reads = findLivenessReads(trace, model);
   const why = reads.length > 0 && { why: { ...trace.why, reads } };
   return {

@@ -65,8 +65,8 @@ export const findTransfers = (
   processes: readonly Process[],
   { events, messages }: Events,
 ): Transfer[] =>
-  events.flatMap(({ by, also = [], environment, fault }, step) => {
-    if (by === undefined || environment || fault !== undefined) return [];
+  events.flatMap(({ by, also = [], environment, fault, connection }, step) => {
+    if (by === undefined || environment || fault !== undefined || connection) return [];
     const { action, args } = trace.steps[step];
     const isDown = (name: string) =>
       events.slice(0, step).findLast((event) => event.by === name && event.fault !== undefined)

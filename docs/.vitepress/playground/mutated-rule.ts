@@ -1,5 +1,6 @@
 // Finds the rule of a spec that a mutant changes, so that the editor can open at it.
 import { createPageSources } from "../../../checker/report/page/trace-data.ts";
+import { getWrittenAction, isSameAction } from "../../../specs/language/generated.ts";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
 import type { MutatedRule, Project, SourceRange } from "./types.ts";
 
@@ -53,12 +54,16 @@ export const findMutatedRule = (
   const change =
     findText(files, JSON.stringify(mutant)) ??
     findText(files, `export const ${exportName.split(/[.[]/)[0]} `);
-  const action = findChangedMember(base.spec.actions, spec.actions);
+  const action = Object.keys(spec.actions).find(
+    (name) => !isSameAction(base.spec.actions[name], spec.actions[name]),
+  );
   // The mutant changes fairness, the initial states or a network.
   if (action === undefined) return { change };
-  const [before, after] = [base.spec.actions[action], spec.actions[action]] as Members[];
-  const member = findChangedMember(before, after);
-  const condition = member === "guard" ? findChangedMember(before.guard, after.guard) : undefined;
+  const [before, after] = [base.spec, spec].map(({ actions }) => getWrittenAction(actions[action]));
+  const condition = findChangedMember(before.guard, after.guard);
+  // Named conditions may be the same, although their objects are not.
+  const isNamed = typeof before.guard === "object" && typeof after.guard === "object";
+  const member = findChangedMember(before, isNamed ? { ...after, guard: before.guard } : after);
   const definition = createPageSources({ ...instance, spec: base.spec }, "/").action(action);
   return {
     name: condition === undefined ? action : `${action}.${condition}`,

@@ -68,6 +68,14 @@ export const getConnections = (spec: Untyped): Connections | undefined => {
   };
 };
 
+/** Says what real connections can do, and those of a spec cannot. */
+export const listConnectionAssumptions = (spec: Untyped): string[] => {
+  const connections = getConnections(spec);
+  if (connections === undefined) return [];
+  const limit = connections.handled.includes("serverCloses") ? ", and has at most one whose close it has yet to see" : "";
+  return [`both ends learn of each break; a server uses no socket that it has replaced${limit}`];
+};
+
 /** Returns an action that does nothing, for each event that the author's actions leave alone. */
 export const createImplicitHandlers = (spec: Untyped, connections: Connections): Record<string, object> => {
   const entries = CONNECTION_EVENTS.filter((event) => !connections.handled.includes(event)).map((event) => {

@@ -157,8 +157,8 @@ const requireLanes = (names: readonly string[], { events, transfers }: Lanes): v
 };
 
 /** A misspelled path would silently hide nothing. */
-const requireHidden = (hide: readonly string[], { steps }: Trace): void => {
-  const states = steps.map(getShownState);
+const requireHidden = (hide: readonly string[], { steps }: Trace, { spec }: Model): void => {
+  const states = steps.map((step) => getShownState(step, spec));
   const idle = hide.filter((path) => {
     const names = path.split(".");
     return states.every(
@@ -227,7 +227,7 @@ const buildPictureData = (
     ({ step, from }) => lines.get(step)?.arrows !== undefined || (names?.includes(from) ?? true),
   );
   requireLanes(names ?? [...new Set(inferred)], { ...found, transfers: drawn });
-  requireHidden(hide, trace);
+  requireHidden(hide, trace, model);
   const messages = found.messages.filter((message) => !hide.includes(message.in));
   const data = buildTraceData(trace, model, createPageSources(model.instance, TOP));
   const { title, outcome, lanes, initially } = script;

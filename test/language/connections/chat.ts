@@ -82,20 +82,27 @@ export const chat = ({ clients = 1, hasRunning = true } = {}) => {
 /** Takes steps such as `"up n=2"`: the first enabled step of that action with these arguments. */
 export const walkThrough = (design: AnySpec, steps: readonly string[]) => {
   const run: Untyped = walk(toInstance(design));
-  const listEnabled = (text: string): Untyped[] => {
+  let enabled: Untyped[] = run.enabled();
+  const find = (text: string): Untyped => {
     const [name, ...args] = text.split(" ");
     const fits = (step: Untyped) =>
       args.every((arg) => String(step.args[arg.split("=")[0]]) === arg.split("=")[1]);
-    return run.enabled().filter((step: Untyped) => step.action === name && fits(step));
+    return enabled.find((step) => step.action === name && fits(step));
   };
-  for (const text of steps) {
-    const [step] = listEnabled(text);
+  const listInFlight = (): string[] =>
+    [...run.state.network].map(({ type, n }: Untyped) => `${type}${n}`).sort();
+  /** Returns the messages that are then in flight. */
+  const take = (text: string): string[] => {
+    const step = find(text);
     if (step === undefined) throw new Error(`${text} is not enabled`);
-    run.take(step.action, step.args);
-  }
+    enabled = run.take(step.action, step.args).enabled();
+    return listInFlight();
+  };
+  for (const text of steps) take(text);
   return {
     run,
-    allows: (text: string) => listEnabled(text).length > 0,
-    inFlight: [...run.state.network].map(({ type, n }: Untyped) => `${type}${n}`).sort(),
+    take,
+    allows: (text: string) => find(text) !== undefined,
+    inFlight: listInFlight(),
   };
 };

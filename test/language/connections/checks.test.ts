@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { check, checkMutant, follow, simulate } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { getFollowedConnections } from "../../../specs/language/connections/followed-connections.ts";
+import { isSameAction } from "../../../specs/language/generated.ts";
 import { instance, mutant, range, refinement, spec } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { chat, doNothing, toInstance, walkThrough } from "./chat.ts";
@@ -97,6 +98,17 @@ describe("a changed spec", () => {
     });
     expect(await checkMutant(detachesAlways)).toMatchObject({ killed: true });
     expect(await countStates(detachesAlways.spec)).toBe(await countStates(bug.spec));
+  });
+
+  test("as a mutant differs from its base only in what it replaces", () => {
+    const { spec: changed } = mutant(fix, "idle", {
+      actions: { push: { effect: doNothing } },
+      breaks: "deadlock",
+    });
+    const differing = Object.entries(changed.actions).filter(
+      ([name, action]) => !isSameAction(action, (fix.spec as Untyped).actions[name]),
+    );
+    expect(differing.map(([name]) => name)).toEqual(["push"]);
   });
 
   test("without the fault still opens its connections", async () => {

@@ -280,5 +280,12 @@ export const describeDrops = (data: TraceData, step: number): string[] => {
   const dropped = (data.facts.dropped ?? []).filter(
     (send) => send.step === step && !isHidden(data, [send.in]),
   );
-  return [...new Set(dropped.map((send) => `full: drops ${getMessageType(send)}`))];
+  return [
+    ...new Set(
+      dropped.map(
+        (send) =>
+          `${send.isDisconnected ? "not connected" : "full"}: drops ${getMessageType(send)}`,
+      ),
+    ),
+  ];
 };

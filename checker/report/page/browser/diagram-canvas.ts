@@ -1,8 +1,9 @@
 // Draws the SVG layer of a diagram: the lanes, the steps, and the arrows.
 
+import type { StepEvent } from "../../trace-events.ts";
 import type { TraceData } from "../page-data.ts";
 import { type ArrowHandler, drawArrow, drawLabel, drawTransfer } from "./arrows.ts";
-import { listParticipants } from "./diagram-content.ts";
+import { learnsOfBreak, listParticipants } from "./diagram-content.ts";
 import { svg } from "./dom.ts";
 import type { Box, DiagramContent, Layout } from "./layout.ts";
 import { Router } from "./routes.ts";
@@ -32,11 +33,23 @@ const drawGlobalEvent = ({ data, getLane, layout: { x, y, lanes } }: Scene, step
   );
 };
 
-/** Draws a dot or a cross on the acting process, and a ring on each other one that changes. */
+/** Two slashes, as on a line that is interrupted. */
+export const drawBreakMark = (cx: number, cy: number): SVGElement =>
+  svg("path", { class: "mark", d: `M${cx - 6} ${cy}l12 -5M${cx - 6} ${cy + 5}l12 -5` });
+
+const drawSymbol = (event: StepEvent, cx: number, cy: number) => {
+  const patch = svg("rect", { class: "patch", x: cx - 7, y: cy - 7, width: 14, height: 14 });
+  if (event.fault === "crashes" || event.fault === "restarts")
+    return [patch, svg("path", { class: "mark", d: `M${cx - 5} ${cy - 5}l10 10m0 -10l-10 10` })];
+  if (learnsOfBreak(event)) return [patch, drawBreakMark(cx, cy)];
+  return svg("circle", { class: "dot", cx, cy, r: 4 });
+};
+
+/** Draws a symbol on the acting process, and a ring on each other one that changes. */
 const drawEvent = (scene: Scene, step: number) => {
   const { data, getLane, isRace, layout, transfers } = scene;
   const event = data.facts.steps[step];
-  const { by, fault, environment } = event;
+  const { by, environment } = event;
   if (by === undefined && !isRace) return drawGlobalEvent(scene, step);
   const xs = listParticipants(event)
     .map(getLane)
@@ -54,12 +67,7 @@ const drawEvent = (scene: Scene, step: number) => {
     isTied && svg("path", { class: "tie", d: `M${Math.min(...xs)} ${cy}H${Math.max(...xs)}` }),
     lastY > cy && svg("path", { class: "tie during", d: `M${cx} ${cy}V${lastY}` }),
     others.map((x) => drawRing(x, cy)),
-    fault === "crashes" || fault === "restarts"
-      ? [
-          svg("rect", { class: "patch", x: cx - 7, y: cy - 7, width: 14, height: 14 }),
-          svg("path", { class: "mark", d: `M${cx - 5} ${cy - 5}l10 10m0 -10l-10 10` }),
-        ]
-      : svg("circle", { class: "dot", cx, cy, r: 4 }),
+    drawSymbol(event, cx, cy),
   );
 };
 

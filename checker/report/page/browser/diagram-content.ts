@@ -72,11 +72,31 @@ const listLanes = ({ facts, annotations }: TraceData, isRace: boolean): LaneName
 
 export const listParticipants = ({ by, also = [] }: StepEvent): LaneName[] => [by, ...also];
 
-export const formatExtraArgs = (data: TraceData, step: number): string =>
+const formatExtraArgs = (data: TraceData, step: number): string =>
   listExtraArgs(data, step)
     .filter(([, value]) => value !== false)
     .map(([name, value]) => (value === true ? ` ${name}` : ` ${name}=${formatValue(value)}`))
     .join("");
+
+/** Returns the name of a step's row, and the details that follow it in lighter type. */
+export const labelStep = (data: TraceData, step: number): [name: string, details: string] => {
+  if (step === 0) return ["initially", ""];
+  const { action, args } = data.steps[step];
+  const { fault, connection, isIgnored } = data.facts.steps[step];
+  if (fault === "breaks") return ["connection breaks", ""];
+  if (connection === undefined) return [action, formatExtraArgs(data, step)];
+  // The lane shows who learns of the event, so only the other end is named.
+  const peer = connection.startsWith("client")
+    ? `to ${formatValue(args.server)}`
+    : `from ${formatValue(args.client)}`;
+  const verb = connection.endsWith("Opens") ? "opens" : "closes";
+  const event = `${args.replaced ? "replaced " : ""}socket ${peer} ${verb}`;
+  return isIgnored ? ["", event] : [action, ` ${event}`];
+};
+
+/** Whether the acting process learns in this step that a connection has broken. */
+export const learnsOfBreak = ({ connection }: StepEvent): boolean =>
+  connection === "clientCloses" || connection === "serverCloses";
 
 const nameLane = ({ facts, annotations }: TraceData, name: LaneName, isOnly: boolean): string => {
   if (name === undefined) {
@@ -140,8 +160,6 @@ export const buildContent = (
         ? -1
         : laneNames.indexOf(by),
     ),
-    stepNames: steps.map(({ action }, step) =>
-      step === 0 ? "initially" : action + formatExtraArgs(data, step),
-    ),
+    stepNames: steps.map((_, step) => labelStep(data, step).join("")),
   };
 };

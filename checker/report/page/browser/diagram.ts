@@ -10,7 +10,7 @@ import { formatAction } from "../values.ts";
 import type { ArrowHandler } from "./arrows.ts";
 import { listCulprits } from "./captions.ts";
 import { drawCanvas } from "./diagram-canvas.ts";
-import { buildContent, formatExtraArgs, isFault } from "./diagram-content.ts";
+import { buildContent, isFault, labelStep } from "./diagram-content.ts";
 import { type Attributes, type Child, el, svg } from "./dom.ts";
 import { fitDiagram, layOutInView } from "./fit-diagram.ts";
 import {
@@ -71,8 +71,8 @@ const createRow = (data: TraceData, step: number, select: (step: number) => void
         el(
           "span",
           { class: "name" },
-          step === 0 ? "initially" : data.steps[step].action,
-          step > 0 && el("i", {}, formatExtraArgs(data, step)),
+          labelStep(data, step)[0],
+          step > 0 && el("i", {}, labelStep(data, step)[1]),
         ),
         data.annotations?.notes[step] &&
           el("span", { class: "note" }, data.annotations.notes[step]),

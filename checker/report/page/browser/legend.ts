@@ -2,6 +2,8 @@
 
 import { isWitnessRun } from "../../witness-run.ts";
 import type { TraceData } from "../page-data.ts";
+import { drawBreakMark } from "./diagram-canvas.ts";
+import { learnsOfBreak } from "./diagram-content.ts";
 import { type Child, el, svg } from "./dom.ts";
 import type { DiagramContent } from "./layout.ts";
 
@@ -50,6 +52,7 @@ const listEntries = (data: TraceData, content: DiagramContent): Entry[] => {
     ],
     [fates.has("flying"), [line("tie", "4 3"), circle("ring", 26, 3)], "sent, but not received"],
     [hasCrash, cross(), "a crash"],
+    [steps.some(learnsOfBreak), drawBreakMark(15, 9), "learns that a connection has broken"],
     [
       fates.has("lost"),
       [svg("path", { class: "mark", d: "M0 9H15" }), cross()],

@@ -129,7 +129,12 @@ const renderEffects = (
     ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
     ...(facts.dropped ?? [])
       .filter(({ step }) => step === index)
-      .map((message) => renderMessage("sent", message, `dropped, because ${message.in} is full`)),
+      .map((message) => {
+        const cause = message.isDisconnected
+          ? "there is no live connection"
+          : `${message.in} is full`;
+        return renderMessage("sent", message, `dropped, because ${cause}`);
+      }),
   ];
   const calls = facts.parts?.calls[index] ?? [];
   const changeRows = renderChanges(facts, states[index - 1], states[index], calls.length > 0);
