@@ -57,6 +57,17 @@ const describeParameterWrite = ({ scope, target, isVariable }: Write): string | 
   return undefined;
 };
 
+/** Finds the statement `s.paid === true;`, which was meant to assign. */
+export const findUnusedComparisons = ({ functions }: Observations): Mistake[] =>
+  [...functions].flatMap(listDescendants).flatMap((statement) => {
+    const node = statement.type === "ExpressionStatement" ? statement.expression : undefined;
+    if (node?.type !== "BinaryExpression" || !["==", "==="].includes(node.operator)) return [];
+    return {
+      node,
+      text: `${quote(node)} compares, and its result is not used. To assign, write = in place of ${node.operator}. In a guard or a property, write return before it.`,
+    };
+  });
+
 /** Finds `if (...) me.goto("done");` with more statements after it. */
 export const findJumpsWithoutReturn = ({ functions }: Observations): Mistake[] =>
   [...functions]

@@ -33,7 +33,7 @@ import { hasEqualRows } from "./equal-rows.ts";
 import { Interpreter } from "./interpreter.ts";
 import { listOrderWarnings } from "./iteration-order.ts";
 import { findKeyTests, listAuditedKeyListings } from "./key-listings.ts";
-import { findJumpsWithoutReturn, findLostWrites } from "./lost-writes.ts";
+import { findJumpsWithoutReturn, findLostWrites, findUnusedComparisons } from "./lost-writes.ts";
 import { findMisspellings, type SpecSource } from "./misspellings.ts";
 import { findSharedQueues, listBroadClears } from "./networks.ts";
 import type { LocatedMistake, Mistake } from "./observations.ts";
@@ -139,6 +139,7 @@ const readSpec = (
     ...findTruthTestsOfIds(seen),
     ...findMisspellings(seen, source),
     ...findLostWrites(seen),
+    ...findUnusedComparisons(seen),
     ...findJumpsWithoutReturn(seen),
   ];
   found.sort((a, b) => a.node.start! - b.node.start!);

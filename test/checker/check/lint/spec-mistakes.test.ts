@@ -266,6 +266,7 @@ describe("the places where a spec has functions", () => {
     ['step: (s, me) => me.id === "node1"', "an id never equals"],
     ["step: (s, me) => { if (s.count > 0) me.goto('done'); s.count++; }", "still runs after goto"],
     ["step: ({ count }) => { count++; }", "count is a copy"],
+    ["step: (s) => { s.count === 1; }", "To assign, write = in place of ==="],
     ["step: (s, me) => { me.last = null; let { count } = s; count++; }", undefined],
   ])("in a process, %s gives the warning %j", ([step, warning]) => {
     const parts =
