@@ -184,6 +184,8 @@ export class Connection {
     const act =
       <Args extends unknown[]>(work: (...args: Args) => void) =>
       (...args: Args): void => {
+        // A library may say goodbye on its socket as the process exits, long after the run.
+        if (this.host.simulation.isAbandoned) return;
         this.host.requireRunning(life);
         if (!life.isDead) work(...args);
       };

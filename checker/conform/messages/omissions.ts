@@ -62,7 +62,8 @@ export const listOmissions = (
         if (!includesMessage(sent, message) && isMissing(message, node, index))
           past.push({ kind: "unsent", node, move, message });
     if (index < recent || !isUp(node)) continue;
-    for (const move of lost.flatMap((one) => moves.listHandlers(state, one, options))) {
+    const ignored = lost.filter(({ isStale }) => !isStale);
+    for (const move of ignored.flatMap((one) => moves.listHandlers(state, one, options))) {
       const message = move.sent.find((one) => isMissing(one, node, index));
       if (message || move.state !== state) past.push({ kind: "ignored", node, move, message });
     }

@@ -13,6 +13,7 @@ import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   boolean,
   breaks,
+  eventually,
   ids,
   mapOf,
   oneOf,
@@ -20,6 +21,7 @@ import {
   range,
   record,
   restarts,
+  setOf,
   spec,
 } from "../../../../specs/language/index.ts";
 import { feed } from "../../../language/connections/feed.ts";
@@ -110,7 +112,7 @@ describe("a feed", () => {
   test.each<[FeedVariant, RegExp]>([
     ["detaches on any close", /server receives ServerCloses\(.*replaced=true\)/],
     ["reads the old socket", /server writes .* although it has a newer connection/],
-    ["resumes only once", /client does not send Resume.*resume\(ClientOpens/],
+    ["resumes only once", /client does not send Resume.*resume\(ClientOpens.*\nIf the scenario/],
     ["resumes from the start", /the code .* sends Resume\(.*seen=0\)/],
     ["resumes twice", /client has a timer fire\nthe code .* sends Resume/],
     ["gives up after a failed attempt", /^stalled.*\nclient does not connect to server again/],
@@ -121,6 +123,16 @@ describe("a feed", () => {
     expect([kind, message]).toEqual(["violated", expect.stringMatching(cause)]);
     const replayed = await replay(buildFeed(variant), schedule);
     expect(replayed).toMatchObject({ exact: true, failure: { message } });
+  });
+
+  test("replays a stored line with both kinds of break", async () => {
+    const line =
+      "1 client server client~server~1:break =1 =0 client~server~1.2 :tick client:timer client~server~2.1 client~server~2.2 client~server~2:overlap";
+    const { steps } = await replay(buildFeed(), line);
+    expect(steps.filter(({ fault }) => fault).map(({ text, notes }) => [text, ...notes])).toEqual([
+      ["DISCONNECT: client~server~1 breaks", "lost: server gets the connection client~server~1"],
+      ["DISCONNECT: client~server~2 breaks", expect.stringMatching(/has carried a message$/)],
+    ]);
   });
 
   test("has no breaks with disconnect: 0", async () => {
@@ -278,6 +290,66 @@ describe("a counter", () => {
   });
 });
 
+/** Each of three peers connects to the later ones, and both ends greet each other as they open. */
+const mesh = () => {
+  const Peer = ids("peer", 3);
+  const network = ordered({ between: Peer, messages: { Hello: {} }, atMost: 2 });
+  const socket = breaks(network, { client: Peer, server: Peer, connects: Peer.precedes });
+  return spec({
+    name: "mesh",
+    state: { peer: mapOf(Peer, record({ known: setOf(Peer) })), network },
+    init: { peer: { known: [] }, network: [] },
+    actions: {
+      socket,
+      greet: {
+        params: socket.clientOpens,
+        effect: (s, { client, server }) =>
+          s.network.send({ type: "Hello", from: client, to: server }),
+      },
+      welcome: {
+        params: socket.serverOpens,
+        effect: (s, { client, server }) =>
+          s.network.send({ type: "Hello", from: server, to: client }),
+      },
+      hear: {
+        params: { m: network.any("Hello") },
+        effect: (s, { m }) => {
+          s.network.consume(m);
+          s.peer[m.to].known.add(m.from);
+        },
+      },
+    },
+    liveness: { met: eventually((s) => Peer.every((p) => s.peer[p].known.size === 2)) },
+  });
+};
+
+test.each([
+  [true, /^no violation/],
+  [false, /^stalled.*\npeer\d does not connect to peer\d again/],
+])(
+  "peers of one kind are compared with their design (they reconnect: %s)",
+  async (redials, text) => {
+    const names = ["peer1", "peer2", "peer3"];
+    const start = ({ name, connect }: NodeContext) => {
+      const known = new Set<string>();
+      const greet = (socket: NodeSocket, peer: string) => {
+        socket.onmessage = () => known.add(peer);
+        socket.send('{"type":"Hello"}');
+      };
+      const dial = (peer: string) => {
+        const socket = connect(peer);
+        socket.onopen = () => greet(socket, peer);
+        socket.onclose = () => redials && setTimeout(dial, 100, peer);
+      };
+      for (const peer of names) if (name < peer) dial(peer);
+      return { accept: greet, view: () => ({ peer: { known } }) };
+    };
+    const peers = scenario((world) => void world.nodes({ names, design: { spec: mesh }, start }));
+    const options = { expect: "no violation", randomSchedules: 30 } as const;
+    expect((await exploreWithoutShrinking(peers, options)).message).toMatch(text);
+  },
+);
+
 type Script = (context: NodeContext, log: (entry: unknown) => void) => unknown;
 type Accept = (socket: NodeSocket, log: (entry: unknown) => void) => unknown;
 
@@ -297,7 +369,7 @@ const runScript = async (
         ...(design && { design }),
         start(context) {
           if (context.name === "client") client(context, log);
-          return { log, ...(accept && { accept: (socket: NodeSocket) => accept(socket, log) }) };
+          return accept ? { accept: (socket: NodeSocket) => accept(socket, log) } : new Map();
         },
       });
       await world.settled();
@@ -385,6 +457,15 @@ describe("a socket", () => {
     const client: Script = ({ connect }) => connect("server").on("message", () => {});
     const { warnings } = await runScript(client, () => {}, { faults: { disconnect: 1 } });
     expect(warnings).toEqual([expect.stringMatching(/^client does not listen for "error"/)]);
+  });
+
+  test("does nothing after its run, as when a library closes it on exit", async () => {
+    let socket: NodeSocket | undefined;
+    await runScript(
+      ({ connect }) => (socket = connect("server")),
+      () => {},
+    );
+    expect(() => [socket!.send("bye"), socket!.close()]).not.toThrow();
   });
 
   test("throws if the code sends before it is open", async () => {
