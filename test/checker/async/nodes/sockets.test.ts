@@ -18,6 +18,7 @@ import {
   mapOf,
   oneOf,
   ordered,
+  orderedIds,
   range,
   record,
   restarts,
@@ -292,7 +293,7 @@ describe("a counter", () => {
 
 /** Each of three peers connects to the later ones, and both ends greet each other as they open. */
 const mesh = () => {
-  const Peer = ids("peer", 3);
+  const Peer = orderedIds("peer", 3);
   const network = ordered({ between: Peer, messages: { Hello: {} }, atMost: 2 });
   const socket = breaks(network, { client: Peer, server: Peer, connects: Peer.precedes });
   return spec({
@@ -349,6 +350,17 @@ test.each([
     expect((await exploreWithoutShrinking(peers, options)).message).toMatch(text);
   },
 );
+
+test("a connection that the design does not have is an error", async () => {
+  const start = ({ name, connect }: NodeContext) => {
+    if (name === "peer2") connect("peer1");
+    return { accept() {} };
+  };
+  const names = ["peer1", "peer2", "peer3"];
+  const peers = scenario((world) => void world.nodes({ names, design: { spec: mesh }, start }));
+  const { verdict, message } = await exploreWithoutShrinking(peers);
+  expect([verdict, message]).toEqual(["error", expect.stringContaining("peer2 connects to peer1")]);
+});
 
 type Script = (context: NodeContext, log: (entry: unknown) => void) => unknown;
 type Accept = (socket: NodeSocket, log: (entry: unknown) => void) => unknown;
