@@ -140,6 +140,27 @@ describe("a recorded history", () => {
   });
 });
 
+test("an assertion that follows its processes without waiting for them is an error", async () => {
+  const forgetful: Scenario = async (world) => {
+    const db = world.remote("db", { take() {} });
+    await db.take();
+    for (const name of ["a", "b"]) world.process(name, async () => await db.take());
+    expect(db).toBeDefined();
+  };
+  await expect(check(forgetful)).rejects.toThrow(/toBeDefined.* runs before any process/);
+});
+
+test("an assertion is no error if it follows an await, or stands in a process", async () => {
+  const result = await check(async (world) => {
+    const db = world.remote("db", { read: () => 1 });
+    world.process("a", async () => expect(await db.read()).toBe(1));
+    const value = await db.read();
+    expect(value).toBe(1);
+    world.process("b", async () => expect(await db.read()).toBe(1));
+  });
+  expect(result.verdict).toBe("verified");
+});
+
 // `Object(...)` only hides a mistake from the compiler.
 test.each<[string, Scenario]>([
   ["was not awaited", (world) => void world.settled()],
