@@ -43,7 +43,7 @@ if (!isMainThread) writeFileSync("other-thread", "");
 let pauseMs = 600;
 function pause() {
   if (pauseMs > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
-  pauseMs = 0;
+  pauseMs = 0; // quorate-accept: it only delays the first step
 }`;
   const project = createProject({ "dials.js": source });
   expect(await runCli(project, "check", "dials.js", "--workers=1")).toMatchObject({ status: 0 });

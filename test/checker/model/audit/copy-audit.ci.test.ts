@@ -154,8 +154,6 @@ test.each<[string, (pair: Untyped) => boolean]>([
   ["is only read", (pair) => cloneDeep(pair)[1].length === 0],
   ["is native and only read", (pair) => savedClone(pair)[1].length === 0],
   ["has an item replaced", (pair) => cloneDeep(pair).fill([1], 0, 1)[1].length === 0],
-  ["follows a comparison", (pair) => pair[0] === pair[1] && cloneDeep([pair[0]]).length === 1],
-  ["precedes a comparison", (pair) => cloneDeep([pair[0]]).length === new Set(pair).size],
   [
     "precedes an edit in place",
     (pair) => {
@@ -168,6 +166,14 @@ test.each<[string, (pair: Untyped) => boolean]>([
   expect(await check(createInstance(PAIRS.lists, "effect", holds))).toMatchObject({
     verdict: "verified",
   });
+});
+
+test.each<[string, (pair: Untyped) => boolean]>([
+  ["follows a comparison", (pair) => pair[0] === pair[1] && cloneDeep([pair[0]]).length === 1],
+  ["precedes a comparison", (pair) => cloneDeep([pair[0]]).length === new Set(pair).size],
+])("if a deep copy %s by identity, only the comparison is blamed", async (_, holds) => {
+  const { mistakes } = await check(createInstance(PAIRS.lists, "effect", holds));
+  expect(mistakes).toEqual([expect.stringContaining("takes two equal rows of pair for one")]);
 });
 
 test("a tied copy behind a comparison is refused", async () => {

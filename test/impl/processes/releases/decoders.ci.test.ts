@@ -2,8 +2,14 @@
 // reverse. The samples come from the sender's schemas, so they include messages that runs rarely
 // reach. Messages and replies cross a real connection between the two releases' own code.
 import { describe, expect, onTestFinished, test } from "vitest";
+import { withoutClock } from "../../../../impl/kit/clock.ts";
 import { findFeed } from "../../../../impl/kit/feed.ts";
-import { type Tagged, unionOf, type Variants } from "../../../../impl/kit/schema.ts";
+import {
+  type FieldTypes,
+  type Tagged,
+  unionOf,
+  type Variants,
+} from "../../../../impl/kit/schema.ts";
 import { gossipMessage } from "../../../../impl/kit/supervisor/gossip.ts";
 import type { Protocol } from "../../../../impl/runtime/core.ts";
 import { REFUSAL_CODES, type Refusal } from "../../../../impl/runtime/identity/refusal.ts";
@@ -96,7 +102,14 @@ const listRejectedCommands = async (from: Version, to: Version, name: string) =>
   const { schema, checks } = await loadProtocol(to, name);
   const parse = (await loadRelease(to)).createCommandParser(schema.commands);
   const sender = await loadProtocol(from, name);
-  return listVariantSamples(sender.schema.commands, name).filter((command) =>
+  // A client leaves out the time, which the node that receives the command fills in.
+  const commands = Object.fromEntries(
+    Object.entries<FieldTypes>(sender.schema.commands).map(([type, fields]) => [
+      type,
+      from === "the current code" ? withoutClock(fields) : fields,
+    ]),
+  );
+  return listVariantSamples(commands, name).filter((command) =>
     checks ? !checks.isCommand(command) : typeof parse(command) === "string",
   );
 };

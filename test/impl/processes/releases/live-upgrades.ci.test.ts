@@ -2,13 +2,15 @@
 // The procedure "Upgrade Quorate" adds crashes, but leaves it to chance who leads.
 import assert from "node:assert/strict";
 import { expect, test } from "vitest";
+import * as locks from "../../../../impl/entries/lock-service.ts";
 import { isLarge } from "../../../large.ts";
+import { until } from "../../../support/until.ts";
 import { NODES, type Script } from "../../procedures/procedure.ts";
 import { createRealWorld } from "../../procedures/real-world.ts";
 import { runProcedure } from "../../procedures/run.ts";
 import { LOGS, type ServiceName } from "../../procedures/services.ts";
 import type { Site } from "../../procedures/site.ts";
-import { importRelease } from "../rolling-upgrade.ts";
+import { importRelease, type Placement, startMixedCluster } from "../rolling-upgrade.ts";
 
 const SERVICES: readonly ServiceName[] = isLarge
   ? [...LOGS, "database", "quorum-store", "two-phase-commit"]
@@ -80,3 +82,25 @@ test.each(SERVICES)(
     expect(world.listDecodingErrors()).toEqual([]);
   },
 );
+
+test("tokens rise through every node of a mixed lock service, whichever release leads", async () => {
+  const startWith =
+    ({ start, raft, lockService }: typeof locks) =>
+    (options: Placement) =>
+      start(raft(lockService), { ...options, timeoutMs: 60_000 });
+  const { nodes, restart } = await startMixedCluster(
+    startWith(await importRelease("lock-service")),
+  );
+  await restart("a", startWith(locks));
+  let token = 0;
+  for (const leader of ["a", "b"]) {
+    await until(`${leader} leads`, async () => {
+      const result = await nodes[leader]["transfer-leadership"]({ to: leader });
+      return result.type === "leader";
+    });
+    for (const id of NODES) {
+      const granted = await nodes[id].acquire({ name: `${leader}${id}` });
+      expect(granted).toMatchObject({ type: "granted", token: ++token });
+    }
+  }
+});

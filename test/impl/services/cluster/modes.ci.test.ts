@@ -105,7 +105,7 @@ test("a leader in sync holds writes back until all nodes follow it, and then run
     await cluster.stop("c");
     const { a, b } = cluster.nodes;
     expect(await a.promote()).toMatchObject({ type: "leader", id: "a" });
-    await expect(cluster.backUp("a")).rejects.toThrow("cannot commit its log");
+    await expect(cluster.backUp("a")).rejects.toThrow("cannot confirm that it still leads");
     const writes = Promise.all(["first", "second"].map((value) => b.put({ key: "k", value })));
     await sleep(2_000);
     expect(await a.get({ key: "k", readConcern: "local" })).toMatchObject({ value: "old" });
