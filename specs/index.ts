@@ -310,6 +310,7 @@ export const catalogue: readonly Protocol[] = [
     load: () => import("./patterns/optimistic-concurrency.instances.ts"),
   },
   { protocol: "schema-migration", family: "patterns", load: () => import("./patterns/schema-migration.instances.ts") },
+  { protocol: "resumable-stream", family: "patterns", load: () => import("./patterns/resumable-stream.instances.ts") },
 
   // Published bugs of real systems, and their fixes. docs/explanation/lessons.md describes them.
   { protocol: "redlock", family: "lessons", load: () => import("./lessons/redlock.instances.ts") },

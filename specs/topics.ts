@@ -578,6 +578,18 @@ export const topics: readonly Topic[] = [
     specs: [{ name: "job-queue", quick: "fixed", description: "a job is committed at most once, although workers pause" }],
   },
   {
+    name: "resumable-stream",
+    title: "Resumable streams",
+    aliases: ["WebSocket", "reconnect", "Last-Event-ID", "session resumption", "chat"],
+    specs: [
+      {
+        name: "resumable-stream",
+        quick: "one-client",
+        description: "messages arrive once and in order, although connections break",
+      },
+    ],
+  },
+  {
     name: "saga",
     title: "Sagas",
     aliases: ["compensation", "compensating transaction"],
