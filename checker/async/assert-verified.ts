@@ -2,9 +2,9 @@
 
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { trackAssertion } from "../pending-assertions.ts";
 import { NO_COLORS } from "../report/colors.ts";
 import { formatRows } from "../report/text-layout.ts";
-import { trackAssertion } from "../testing/pending-assertions.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";

@@ -1,4 +1,5 @@
 // Chooses the model of a history, and the algorithms that decide its consistency levels.
+
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 import {
@@ -36,6 +37,7 @@ import {
   hasRepeatedWrites,
   inferInitialValue,
 } from "./transactions/multi-register.ts";
+import { requireInvokedSteps } from "./transactions/steps.ts";
 
 /** A violation, "unknown" if it could not be decided, or undefined if the level holds. */
 export type LevelFinding = Omit<Violation, "consistency"> | "unknown" | undefined;
@@ -81,6 +83,8 @@ export const createChecker = <State>(
   let model = chosen ?? inferModel(operations, locate);
   let initial = options.initial ?? null;
   validateOperations(operations, model, initial, locate);
+  for (const operation of operations)
+    if (operation.f === "txn") requireInvokedSteps(operation, locate);
   if (
     chosen === undefined &&
     model === "rw-register" &&

@@ -19,6 +19,7 @@ export interface Paging<Item> {
   isRepeat?(item: Item, last: Item): boolean;
 }
 
+/** The pages of a command that has the field `after`, and returns `keys`. */
 export const PAGES_OF_KEYS: Paging<string> = {
   field: "keys",
   continueAfter: (after) => ({ after }),

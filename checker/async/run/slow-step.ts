@@ -18,10 +18,9 @@ import { promiseHooks } from "node:v8";
 import type { SlowStepSummary } from "../result.ts";
 import type { Actor, PendingTimer } from "./actor.ts";
 import type { Choice } from "./choice.ts";
-import type { Pause } from "./clock.ts";
+import type { Clock, Pause } from "./clock.ts";
 import { isError } from "./describe-value.ts";
 import { isProgrammingError } from "./programming-errors.ts";
-import type { Simulation } from "./simulation.ts";
 
 export const MAX_SLOW_STEP_MS = 60_000;
 
@@ -57,6 +56,16 @@ const listCauses = (error: unknown): unknown[] => {
 export const standsStill = ({ openCalls }: Actor, { timer }: PendingTimer): boolean =>
   timer.isOfDriver && openCalls === 0;
 
+/** The part of a run that a slow step reads and changes. */
+interface SlowedRun {
+  readonly actors: ReadonlyMap<string, Actor>;
+  readonly clock: Clock;
+  readonly messages: Iterable<object>;
+  readonly step: number;
+  readonly cleanups: (() => void)[];
+  canInject(fault: "late"): boolean;
+}
+
 /** The slow step of one run. */
 export class SlowStep {
   #durationMs = 0;
@@ -68,7 +77,7 @@ export class SlowStep {
 
   /** A replay gives the `delaysMs` of its schedule. A search tries the time of every timer. */
   constructor(
-    private readonly simulation: Simulation,
+    private readonly simulation: SlowedRun,
     private readonly delaysMs: readonly number[] | "any",
   ) {
     simulation.cleanups.push(() => this.finishStep());

@@ -4,7 +4,7 @@
 import type { EventEmitter } from "node:events";
 import { runInThisContext } from "node:vm";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { isAssertionFailure } from "../../testing/pending-assertions.ts";
+import { isAssertionFailure } from "../../pending-assertions.ts";
 import { watchConnections } from "./blind-spots.ts";
 import { listBodyPatches } from "./body-chunks.ts";
 import { listClockPatches } from "./clocks.ts";

@@ -77,7 +77,6 @@ const retriesForever: Design = (resetAt) => {
 };
 
 test.for<[string, Design, { isOn?: boolean } & CheckOptions]>([
-  ["a step retries forever", retriesForever, {}],
   [
     "another process reads the local",
     watchWith({ effect: (s: Untyped) => void (s.alarm = s.client.reply === 5) }),
@@ -103,6 +102,13 @@ test.for<[string, Design, { isOn?: boolean } & CheckOptions]>([
   const { growth } = await checkQuickly(design({}, isOn), { profile: true, ...options });
   const [, steps = "[]"] = /resetAt: \{ reply: (.*) \}/.exec(growth!.advice.join("\n")) ?? [];
   expect(await getVerdict({ reply: JSON.parse(steps) })).toBe("violated");
+});
+
+test("no reset of a local hides a step that retries forever", async () => {
+  for (const reply of [[], ["save"], ["call", "save"]]) {
+    const { verdict } = await checkQuickly(retriesForever({ reply }), { engine: "reference" });
+    expect(verdict).toBe("violated");
+  }
 });
 
 test("a design whose other process reads only the position still gets the advice", async () => {

@@ -6,8 +6,8 @@
 // their workers without waiting and without an event, and Jest drops a rejection whose test is over.
 // This file cannot import either runner, so it uses the state that they keep on the global object.
 
-import { failOnExit, setRealTimeout, yieldToEventLoop } from "../platform/runtime.ts";
-import { listExternalFrames } from "../source/error-location.ts";
+import { failOnExit, setRealTimeout, yieldToEventLoop } from "./platform/runtime.ts";
+import { listExternalFrames } from "./source/error-location.ts";
 
 /** Called when the assertion has ended, with its error if it failed. It may hold the result back. */
 type Release = (failure?: unknown) => unknown;
