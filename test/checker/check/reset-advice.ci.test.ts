@@ -118,7 +118,7 @@ test("a design whose other process reads only the position still gets the advice
   expect(growth?.advice.join()).toContain('resetAt: { reply: ["save"] }');
 });
 
-test("only a search of over a million states prints the advice unasked", async () => {
+test("only a search of over a million states gives the advice without a profile", async () => {
   const withClients = (count: number) =>
     declare(
       { client: { ...createClient({}), each: ids("client", count) } },
@@ -127,7 +127,7 @@ test("only a search of over a million states prints the advice unasked", async (
   expect(await checkQuickly(withClients(2))).not.toHaveProperty("resetAdvice");
   const large = withClients(4);
   const result = await checkQuickly(large, { workers: 1 });
-  const lines = resultText(result, large).split("\n");
+  const lines = resultText(result, large, { verbose: true }).split("\n");
   expect(lines.filter((line) => /resetAt|growth/.test(line))).toEqual([
     expect.stringMatching(/^ {2}try +client keeps reply .* resetAt: \{ reply: \["save"\] \},$/),
   ]);

@@ -9,8 +9,8 @@ import { formatLemmas } from "../../../checker/prove/typescript.ts";
 import { instance, listOf, optional, range, record, spec } from "../../../specs/language/index.ts";
 import { loadLemmas } from "./load-lemmas.ts";
 
-/** Its invariant is vacuous, because equal rows are one object. And nothing is ever cancelled. */
-const booking = ({ seats }: { seats: number }) => {
+/** If it is careless, its invariant misses a double booking. Nothing is ever cancelled. */
+const booking = ({ seats, isCareless }: { seats: number; isCareless?: boolean }) => {
   const Seat = range(1, seats);
   const Row = record({ seat: Seat });
   return spec({
@@ -20,7 +20,8 @@ const booking = ({ seats }: { seats: number }) => {
     actions: {
       book: {
         params: { seat: Seat },
-        guard: (s) => s.rows.length < seats,
+        guard: (s, { seat }) =>
+          s.rows.length < seats && (isCareless || s.rows.every((row) => row.seat !== seat)),
         effect: (s, { seat }) => void s.rows.push({ seat }),
       },
       cancel: {
@@ -38,13 +39,18 @@ const booking = ({ seats }: { seats: number }) => {
 };
 const two = instance(booking, { seats: 2 });
 
-test("a proof shows its notes, and the warnings and gaps of its own check", async () => {
+test("a proof shows its notes, and the gaps of its own check", async () => {
   const text = proofText(await prove(two, { notes: ["Payment is left out."] }));
   expect(text).toMatch(/note +Payment is left out\./);
   expect(text).toMatch(/never reached +wasCancelled \(in booking\/2\)/);
   expect(text).toMatch(/never taken +cancel /);
-  expect(text).toMatch(/warning .*reports\.ci\.test\.ts:\d+/);
   expect(text).toMatch(/\nproved booking\/2/);
+});
+
+test("an invariant that holds only because equal rows are one object is not proved", async () => {
+  const text = proofText(await prove(instance(booking, { seats: 2, isCareless: true })));
+  expect(text).toMatch(/reports\.ci\.test\.ts:\d+: a === b cannot tell two equal rows apart/);
+  expect(text).toMatch(/\nerror booking/);
 });
 
 test("a printed lemma tests an optional record before it reads a field", () => {

@@ -201,15 +201,15 @@ describe("`quorate run` logs about a node", () => {
 
   test("that its descriptors are used up", async () => {
     const run = await planNodes("a");
-    const via = ["sh", "-c", 'ulimit -n 128 && exec "$@"', "sh"];
+    const via = ["sh", "-c", 'ulimit -n 256 && exec "$@"', "sh"];
     const a = run("a", ["raft", "--initialise", "--redis", "127.0.0.1:0"], { via });
     await waitUntilReady(a);
     const port = Number(/Redis are served at .*:(\d+)/.exec(a.stdout())?.[1]);
-    for (let i = 0; i < 128; i++) {
+    for (let i = 0; i < 256; i++) {
       const socket = openSocket(port, "127.0.0.1").on("error", () => undefined);
       onTestFinished(() => void socket.destroy());
     }
-    await expectLogged(a, "ALARM", /^this process has used nearly all of its 128 file descriptors/);
+    await expectLogged(a, "ALARM", /^this process has used nearly all of its 256 file descriptors/);
   });
 
   // These alarms come only after several seconds.

@@ -13,14 +13,15 @@ const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 120_00
 
 test("a shard of 2.4 MB is streamed to a node that lags, and survives its restart", async () => {
   const { optionsOf, at } = await planCluster("a", "b", "c");
-  const run = (id: string) =>
+  const run = (id: string, options = {}) =>
     startNode(database, {
       ...optionsOf(id),
+      ...options,
       config: { shards: 1, keep: 2, isolation: "snapshot" },
     });
   const getShard = ({ node }: Awaited<ReturnType<typeof run>>) =>
     node.state.state.shard[0].machine as Shard;
-  const [a, b] = await Promise.all([run("a"), run("b")]);
+  const [a, b] = await Promise.all(["a", "b"].map((id) => run(id, { initialise: true })));
   const db = connectDatabase({ at: at[0], timeoutMs: 60_000 });
   onTestFinished(db.close);
   // Half of the values are history, which must arrive too.
