@@ -17,7 +17,14 @@ import { describeValue } from "../run/describe-value.ts";
 import type { Message, Simulation } from "../run/simulation.ts";
 import { VirtualTimer } from "../sandbox/host.ts";
 import type { DesignLink } from "./design-link.ts";
-import { ABNORMAL_CLOSE, type CloseFrame, READY_STATES, Socket } from "./node-socket.ts";
+import {
+  ABNORMAL_CLOSE,
+  type CloseFrame,
+  type Handshake,
+  NO_STATUS_CODE,
+  READY_STATES,
+  Socket,
+} from "./node-socket.ts";
 
 export type Side = "client" | "server";
 const SIDES: readonly Side[] = ["server", "client"];
@@ -88,7 +95,7 @@ export class Connection {
     private readonly host: ConnectionHost,
     life: Actor,
     to: string,
-    private readonly url: string,
+    private readonly handshake: Handshake,
   ) {
     this.#earlier = host.listBetween(life.name, to);
     this.id = `${life.name}~${to}~${this.#earlier.length + 1}`;
@@ -189,7 +196,7 @@ export class Connection {
         this.host.requireRunning(life);
         if (!life.isDead) work(...args);
       };
-    const socket = new Socket(this.url, {
+    const socket = new Socket(this.handshake.url, {
       write: act((data) => this.#write(side, data)),
       ping: act((type, data) => this.#ping(side, type, data)),
       close: act((frame) => this.#close(side, frame)),
@@ -255,6 +262,7 @@ export class Connection {
     }
     const socket = this.#createSocket("server", life);
     socket.readyState = READY_STATES.OPEN;
+    socket.protocol = this.handshake.protocol;
     server.hasOpened = true;
     if (this.isBroken) this.#postClose("server", ABNORMAL_CLOSE);
     else this.#post("client", `${client.node} learns that ${this.id} is open`, () => this.#open());
@@ -268,6 +276,7 @@ export class Connection {
   #open(): void {
     const { host, client, server } = this;
     if (client.socket!.readyState !== READY_STATES.CONNECTING) return;
+    client.socket!.protocol = this.handshake.protocol;
     client.hasOpened = true;
     this.#reach("is open");
     host.link?.noteConnectionEvent("clientOpens", this.#getRoute("client"));
@@ -309,11 +318,16 @@ export class Connection {
 
   /** What the node has written still arrives. Its own close event waits for the peer's answer. */
   #close(side: Side, frame: CloseFrame): void {
+    const code = frame.code === NO_STATUS_CODE ? "" : ` with the code ${frame.code}`;
+    const reason = frame.reason && `: ${JSON.stringify(frame.reason)}`;
+    this.host.simulation.addNote(`${this[side].node} closes ${this.id}${code}${reason}`);
     this.#offerClose(side);
     if (!this.isBroken) this.#postClose(getOpposite(side), frame);
   }
 
   #terminate(side: Side): void {
+    const { node, hasOpened } = this[side];
+    this.host.simulation.addNote(`${node} ${hasOpened ? "terminates" : "gives up"} ${this.id}`);
     this.#offerClose(side);
     if (this.#delay?.side === side) this.endDelay();
     if (!this.isBroken) this.break(side);
@@ -342,10 +356,11 @@ export class Connection {
     if (isCloseNoted) link?.noteOldClose(node);
     this.noteClose(side);
     const isHeard = socket.hasErrorHandler || socket.listenerCount("error") > 0;
-    if (!hasOpened && socket.isUsedAsEmitter && !isHeard)
-      simulation.warn(
-        `${node} does not listen for "error" on a socket that fails to connect. With the package ws, that ends the process`,
-      );
+    if (!hasOpened && socket.isUsedAsEmitter && !isHeard) {
+      const message = `${node} does not listen for "error" on a socket that fails to connect\nWith the package ws, that ends the process. Add socket.on("error", console.error).`;
+      simulation.fail({ kind: "violated", message });
+      return;
+    }
     const mayFail = side === "client" && frame === ABNORMAL_CLOSE && socket.hasErrorHandler;
     const hasError = !hasOpened || (mayFail && this.#pick(2) === 1);
     if (hasError && isHeard) simulation.addNote(`${node} gets an error event first`);

@@ -1,5 +1,5 @@
 // Checks that the nodes make progress once the faults have ended: in `nodes.eventually`, and for the
-// design's goals after the scenario has returned.
+// design's goals after the scenario has returned. With neither, it checks where the nodes have stopped.
 
 import { formatCount } from "../../report/text-layout.ts";
 import type { ScheduleStep, SourceLocation } from "../result.ts";
@@ -34,6 +34,7 @@ export class NodeProgress {
   ) {
     const { link } = group;
     if (link?.hasGoals) simulation.epilogue = () => this.#checkGoals(link);
+    else if (link !== undefined) simulation.finalChecks.push(() => this.#checkEnd(link));
   }
 
   eventually(name: string, holds: () => boolean, ms: number): Promise<void> {
@@ -111,6 +112,28 @@ export class NodeProgress {
       this.#foldWait(firstStep);
       this.#reportStall(stall.goal.name, link.rename(stall.headline), [EARLY_END_ADVICE]);
     }
+  }
+
+  /**
+   * A design need not ever reach `terminal`, so the nodes get no more time for that. But if they will
+   * never do anything again, they have stopped where the design would go on.
+   */
+  #checkEnd(link: DesignLink): void {
+    const { simulation } = this;
+    const { connections } = this.group;
+    const isQuiet =
+      simulation.messages.length === 0 &&
+      [...simulation.actors.values()].every(({ timers }) => timers.length === 0);
+    const isAnyDown = this.names.some((node) => simulation.getActor(node).isDead);
+    if (this.#pending !== undefined || !isQuiet || isAnyDown) return;
+    const end = link.findUnmetEnd();
+    if (end === undefined) return;
+    if (connections.describeAbandoned().length === 0 && !link.owesStep()) return;
+    link.noteEndOfFaults();
+    const headline = `stalled: the design's ${end} is false, and the nodes have nothing left to do`;
+    this.#reportStall(end, headline, [
+      "If the scenario stops short of that on purpose, add goals: [] to design.",
+    ]);
   }
 
   /** A wait for a goal can have thousands of steps, which are idle timers or the same round again. */

@@ -4,10 +4,12 @@
 // destroyed. Whatever the two ends of `ws` then see must be seen in some schedule of ours.
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
+import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { explore, scenarioText } from "../../../../checker/async/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { blocksOf } from "../../../docs/pages.ts";
 
 type Side = "client" | "server";
 
@@ -119,3 +121,62 @@ test.each(
   const real = await runReal(ending);
   expect([...(await listSimulated(ending))]).toContain(real);
 });
+
+const loadAdapter = (): Untyped => {
+  const { text } = blocksOf("file").find(({ name }) => name === "ws-adapter.ts")!;
+  const module = { exports: {} };
+  new Function("module", transformSync(text, { loader: "ts", format: "cjs" }).code)(module);
+  return module.exports;
+};
+
+/** The server closes each connection at once. Both ends note what they see of its handshake. */
+const watchServer = (wss: WebSocketServer, seen: Untyped) =>
+  wss.on("connection", (socket, { url }) => {
+    seen.server = { url, protocol: socket.protocol, isListed: wss.clients.has(socket) };
+    socket.on("close", () => (seen.clientsLeft = wss.clients.size)).close();
+  });
+
+const watchClient = (socket: WebSocket, seen: Untyped) => {
+  seen.whileConnecting = socket.protocol;
+  return socket.on("open", () => (seen.client = socket.protocol));
+};
+
+test.each<[string, Untyped]>([
+  ["", undefined],
+  ["/chat?user=ann", "v1"],
+  ["?user=ann", ["v2", "v1"]],
+  ["/chat", []],
+  ["/chat", { perMessageDeflate: false }],
+])(
+  "a server behind the manual's adapter sees the handshake of ws for %j and %j",
+  async (path, protocols) => {
+    const [real, simulated] = [{}, {}];
+    const server = watchServer(new WebSocketServer({ host: "127.0.0.1", port: 0 }), real);
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    await once(
+      watchClient(new WebSocket(`ws://127.0.0.1:${port}${path}`, protocols), real),
+      "close",
+    );
+    await new Promise((resolve) => server.close(resolve));
+
+    const { acceptInto } = loadAdapter();
+    const result = await explore(
+      async (world) => {
+        world.nodes({
+          names: ["client", "server"],
+          start({ name, WebSocket: Simulated }) {
+            if (name === "client")
+              watchClient(new Simulated(`ws://server${path}`, protocols), simulated);
+            const wss = new WebSocketServer({ noServer: true });
+            return { accept: acceptInto(watchServer(wss, simulated)) };
+          },
+        });
+        await world.settled();
+      },
+      { faults: { disconnect: 0, late: 0 }, randomSchedules: 0, seconds: Infinity },
+    );
+    expect(result.verdict, scenarioText(result)).toBe("verified");
+    expect(simulated).toEqual(real);
+  },
+);

@@ -144,7 +144,7 @@ describe("a feed", () => {
 });
 
 /** A client posts until it has an answer, and the server counts that post once. */
-const counter = ({ hasRestarts = false }) => {
+const counter = ({ hasRestarts = false, end = "" }) => {
   const [Client, Server] = [oneOf("client"), ids("server", 1)];
   const messages = { Post: { from: Client, to: Server }, Ack: { from: Server, to: Client } };
   const network = ordered({ messages, atMost: 1 });
@@ -180,11 +180,17 @@ const counter = ({ hasRestarts = false }) => {
       },
       ...(hasRestarts && { restart: restarts(server, {}) }),
     },
+    ...(end && { [end]: (s: Untyped) => s.client.done }),
   });
 };
 
 interface CounterSetup {
   readonly hasRestarts?: boolean;
+  /** The member of the design that says that the client must be done in the end. */
+  readonly end?: "terminal" | "finished";
+  readonly goals?: readonly string[];
+  readonly omits?: "the second post" | "the second attempt";
+  readonly hidesDone?: boolean;
   readonly queuesPerSocket?: boolean;
   /** The client gives its socket up after 300 ms. */
   readonly timeout?: "cleans up at once" | "cleans up on the close" | "cleans up twice";
@@ -192,18 +198,23 @@ interface CounterSetup {
   readonly acksLate?: "on its socket" | "on the next socket";
 }
 
-const startCounterClient = ({ connect }: NodeContext, { timeout }: CounterSetup) => {
+const startCounterClient = (
+  { connect }: NodeContext,
+  { timeout, omits, hidesDone }: CounterSetup,
+) => {
   const client = { online: false, done: false };
+  let opens = 0;
   const dial = () => {
     const socket = connect("server1");
     let isGivenUp = false;
     const cleanUp = () => {
       client.online = false;
-      if (!isGivenUp) setTimeout(dial, 50);
+      if (!isGivenUp && omits !== "the second attempt") setTimeout(dial, 50);
       isGivenUp = true;
     };
     socket.onopen = () => {
       client.online = true;
+      if (opens++ > 0 && omits === "the second post") return;
       if (!client.done) socket.send('{"type":"Post"}');
     };
     socket.onmessage = () => void (client.done = true);
@@ -215,7 +226,7 @@ const startCounterClient = ({ connect }: NodeContext, { timeout }: CounterSetup)
     if (timeout) setTimeout(giveUp, 300);
   };
   dial();
-  return { view: () => ({ client }) };
+  return { view: () => ({ client: hidesDone ? { online: client.online } : client }) };
 };
 
 const startCounterServer = async (
@@ -249,9 +260,10 @@ const startCounterServer = async (
 const runCounter = (setup: CounterSetup, options?: ExploreOptions) =>
   exploreWithoutShrinking(
     scenario(async (world) => {
+      const { hasRestarts = false, end = "", goals } = setup;
       world.nodes<Untyped>({
         names: ["client", "server1"],
-        design: { spec: counter, constants: { hasRestarts: setup.hasRestarts ?? false } },
+        design: { spec: counter, constants: { hasRestarts, end }, ...(goals && { goals }) },
         start: (context) =>
           (context.name === "client" ? startCounterClient : startCounterServer)(context, setup),
       });
@@ -267,6 +279,11 @@ describe("a counter", () => {
     { acksLate: "on its socket" },
     { timeout: "cleans up at once", hasRestarts: true },
     { timeout: "cleans up on the close", hasRestarts: true },
+    { end: "terminal", hasRestarts: true },
+    { end: "finished", acksLate: "on its socket" },
+    { end: "terminal", timeout: "cleans up at once", hasRestarts: true },
+    { end: "terminal", hidesDone: true },
+    { end: "terminal", omits: "the second post", goals: [] },
   ])("with %j passes quietly", async (setup) => {
     const result = await runCounter(setup, { randomSchedules: 50 });
     expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
@@ -279,6 +296,24 @@ describe("a counter", () => {
       expect(message).toMatch(/receives .*Post.*Post.*\nthe code +sets server.*count to 2/);
     },
   );
+
+  test.each<[CounterSetup, RegExp]>([
+    [
+      { end: "terminal", omits: "the second post" },
+      /terminal is false.*\nclient does not send Post/,
+    ],
+    [
+      { end: "finished", omits: "the second post" },
+      /finished is false.*\nclient does not send Post/,
+    ],
+    [
+      { end: "terminal", omits: "the second attempt" },
+      /\nclient does not connect to server1 again/,
+    ],
+  ])("with %j has stalled, although its design has no goal", async (setup, cause) => {
+    const { verdict, message } = await runCounter(setup);
+    expect([verdict, message]).toEqual(["violated", expect.stringMatching(cause)]);
+  });
 
   test("whose late close event undoes the next connection is violated", async () => {
     const { message } = await runCounter({ timeout: "cleans up twice" });
@@ -364,6 +399,8 @@ test("a connection that the design does not have is an error", async () => {
 
 type Script = (context: NodeContext, log: (entry: unknown) => void) => unknown;
 type Accept = (socket: NodeSocket, log: (entry: unknown) => void) => unknown;
+
+const ignore = () => {};
 
 /** Runs a client and a server without a design. */
 const runScript = async (
@@ -465,10 +502,54 @@ describe("a socket", () => {
     expect([verdict, logs]).toEqual(["verified", ["1006", "a 1006", "a b", "a b 1006"]]);
   });
 
-  test("in the style of ws that has no listener for errors gets a warning", async () => {
-    const client: Script = ({ connect }) => connect("server").on("message", () => {});
-    const { warnings } = await runScript(client, () => {}, { faults: { disconnect: 1 } });
-    expect(warnings).toEqual([expect.stringMatching(/^client does not listen for "error"/)]);
+  test.each<[string, (socket: NodeSocket) => unknown, string]>([
+    ["on", (socket) => socket.on("message", ignore), "violated"],
+    ["on, also for errors", (socket) => socket.on("open", ignore).on("error", ignore), "verified"],
+    ["on and onerror", (socket) => (socket.on("message", ignore).onerror = ignore), "verified"],
+    ["addEventListener", (socket) => socket.addEventListener("message", ignore), "verified"],
+  ])("that fails to connect ends the process as in ws: %s", async (_, listen, expected) => {
+    const { verdict, message } = await runScript(
+      ({ connect }) => listen(connect("server")),
+      (socket) => socket.on("message", ignore),
+      { faults: { disconnect: 1, late: 0 } },
+    );
+    expect(verdict).toBe(expected);
+    if (verdict === "violated") expect(message).toMatch(/^client does not listen for "error"/);
+  });
+
+  test.each<[string, Accept, string]>([
+    [
+      "a code and a reason",
+      (socket) => socket.close(1008, "bad path"),
+      'server closes client~server~1 with the code 1008: "bad path"',
+    ],
+    ["no code", (socket) => socket.close(), "server closes client~server~1"],
+    ["terminate", (socket) => socket.terminate(), "server terminates client~server~1"],
+  ])("that is closed on purpose with %s says so in the trace", async (_, accept, note) => {
+    const { counterexample } = await runScript(({ connect }) => {
+      connect("server").onclose = () => expect.unreachable();
+    }, accept);
+    expect(counterexample!.steps.flatMap(({ notes }) => notes)).toContain(note);
+  });
+
+  test.each([
+    [Infinity, false],
+    [3, true],
+  ])("that is refused %d times is said to be abandoned: %s", async (tries, isAbandoned) => {
+    const refused = scenario(async (world) => {
+      const start = ({ name, connect }: NodeContext) => {
+        const dial = (left: number) => {
+          connect("server").onclose = () => left > 1 && setTimeout(dial, 300, left - 1);
+        };
+        if (name === "client") dial(tries);
+        return { accept: (socket: NodeSocket) => socket.close(1008) };
+      };
+      const nodes = world.nodes({ names: ["client", "server"], start });
+      await nodes.eventually("isServed", () => false, 1000);
+    });
+    const { message } = await exploreWithoutShrinking(refused);
+    expect(message).toMatch(/^stalled/);
+    expect(message!.includes("client does not connect to server again")).toBe(isAbandoned);
   });
 
   test("does nothing after its run, as when a library closes it on exit", async () => {
