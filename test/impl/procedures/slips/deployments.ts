@@ -81,7 +81,8 @@ const founding: readonly Deployment[] = [
   },
   {
     name: "the founders never all run at once, but each two of them meet",
-    services: REPLICATED,
+    // This ends without a, whose place in leader-follower only an operator can fill.
+    services: REPLICATED.filter((service) => service !== "leader-follower"),
     founders: "",
     run: async (hosts) => {
       for (const pair of ["ab", "ac", "bc"]) {
