@@ -63,7 +63,7 @@ test("independent steps are taken in one order, and recorded counts are not comp
     partialOrder: { skipped: 6 },
     mismatches: [],
   });
-  expect(resultText(result)).toContain("6 steps skipped");
+  expect(resultText(result, undefined, { verbose: true })).toContain("6 steps skipped");
 });
 
 const invariants = { low: (s: State) => s.c < 2 };
