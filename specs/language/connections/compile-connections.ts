@@ -73,7 +73,9 @@ export const listConnectionAssumptions = (spec: Untyped): string[] => {
   const connections = getConnections(spec);
   if (connections === undefined) return [];
   const limit = connections.handled.includes("serverCloses") ? ", and has at most one whose close it has yet to see" : "";
-  return [`both ends learn of each break; a server uses no socket that it has replaced${limit}`];
+  return [
+    `both ends learn of each break; no socket is half closed or accepted after a newer one, and a server uses no socket that it has replaced${limit}`,
+  ];
 };
 
 /** Returns an action that does nothing, for each event that the author's actions leave alone. */

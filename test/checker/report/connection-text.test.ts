@@ -64,6 +64,7 @@ test("the diagram has the break at no process, and each event at the end that le
 test("a pass says what is not modelled, and has no note on what breaks adds", async () => {
   const result = await check(fix);
   expect(resultText(result)).toContain("both ends learn of each break");
+  expect(result.assumptions?.join()).toContain("half closed or accepted after a newer one");
   expect(result.assumptions?.join()).toContain(
     "uses no socket that it has replaced, and has at most one",
   );
