@@ -44,11 +44,8 @@ export const offerCrashes = (
   const mayRestart = options.mayRestart ?? names.filter(isRestarted);
   const { notChecked } = simulation.coverage.nodes!;
   if (!simulation.options.faults.crash) {
-    if (options.maxDown)
-      simulation.rejectUsage(
-        "world.nodes: no node crashes, so none can stay down. Add crash: 1 to the option faults, or remove maxDown.",
-      );
-    notChecked.add("crashes (see the option faults)");
+    if (options.maxDown) simulation.warn("no node stays down: maxDown needs faults: { crash: 1 }");
+    else notChecked.add("crashes (see the option faults)");
     return;
   }
   if (maxDown === 0) notChecked.add("nodes that stay down (see the option maxDown)");

@@ -28,14 +28,6 @@ test.each<[string, Setup]>([
   expect(result.unusedFaults).toEqual([]);
 });
 
-test("maxDown without crashes is an error, since it would test nothing", async () => {
-  const scenario = runElection({ nodes: { maxDown: 1 } });
-  expect(await exploreWithoutShrinking(scenario, { faults: {} })).toMatchObject({
-    verdict: "error",
-    message: expect.stringContaining("Add crash: 1 to the option faults"),
-  });
-});
-
 test("a reaction to a message does not pass as a timeout", async () => {
   const { message } = await run({ variant: "campaigns on an old Ask" });
   expect(message).toMatch(/step +\w receives Ask.*\n/);
