@@ -41,6 +41,8 @@ const ACTIONS_NEVER_TAKEN: Readonly<Record<string, readonly string[]>> = {
   "raft/compaction-crashes": ["acknowledgeSnapshot"],
   // A leader of two servers has both votes, and its follower has no conflicting entry here.
   "raft-disk/early-lagging": ["truncateLog", "recordLeader"],
+  // Its second client only reads, so the premises about what that client posts never hold.
+  "resumable-stream/with-reader": [],
 };
 
 export const expectRecordedResult = (result: Result): void => {
