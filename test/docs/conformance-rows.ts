@@ -48,7 +48,8 @@ export const PROMISES: Readonly<Record<string, string>> = {
   "transaction-commit": "it is itself the promise to clients",
 };
 
-const STORE_MODEL =
+/** The model of the replicated logs' plans, which the index of the protocols names once for all. */
+export const STORE_MODEL: string =
   "every reply and replica, with [a model of the key-value store](../../impl/storage/key-value/conformance/store-model.mapping.ts)";
 
 /** The data that a plan compares with a model of its state machine, beside the spec's variables. */
@@ -213,7 +214,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     test: "impl/services/database/client-conformance.ci.test.ts",
     spec: "transaction-commit",
     runs: "the plan's setups `real client`, at both isolation levels",
-    size: "1 to 5, with 3 shards",
+    size: "1 to 5 nodes, with 3 shards",
     faults: "all; commits that time out; clients that die or stall; moving ranges",
     observed:
       "everything that the plan of `database` compares; the outcome that the client reports",
@@ -524,7 +525,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     test: "checker/conform/logs/etcd-raft.test.ts",
     record: "etcd-raft",
     runs: "2 recorded traces; etcd's own example trace also conforms",
-    size: "3, 6; 10 in the example",
+    size: "3 and 6 nodes; 10 in the example",
     faults: "lost and reordered messages, crashes before a sync",
     observed:
       "each line's term, vote, commit index, role, log length and voters; the terms, indexes and commit index of each message",

@@ -43,10 +43,21 @@ const formatLockstepRow = async (row: Row) => {
     formatLink(formatRowName(row), row),
     `\`${row.spec}\``,
     formatNames(new Set(chains.flat())) || "nothing",
-    row.size!,
     row.branches!,
     String(row.bugs!.length),
   ];
+};
+
+const USUAL_NODES = "1, 2, 3, 4, 5";
+
+const describeNodes = (rows: readonly Row[]): string => {
+  const exceptions = rows
+    .filter(({ size }) => size !== USUAL_NODES)
+    .map(
+      (row) =>
+        ` That of ${formatRowName(row)} runs with ${row.size!.replace(/, (?=\d+$)/, " or ")}.`,
+    );
+  return `Most plans run with 1 to 5 nodes.${exceptions.join("")}`;
 };
 
 const formatGuaranteeRow = (spec: string) => [
@@ -67,14 +78,14 @@ This page is generated from [the tests](../testing-implementations.md). It says 
 
 ## Lockstep
 
-Random runs are [followed in lockstep](../../reference/plans.md#random-runs-with-faults) for at least 50,000 steps by \`SEED_FACTOR=10 npm run conformance -- long-runs -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. No run or step is left out. Every variable that a safety property reads is compared, unless it is a ghost or no node has it. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
+Random runs are [followed in lockstep](../../reference/plans.md#random-runs-with-faults) for at least 50,000 steps by \`SEED_FACTOR=10 npm run conformance -- long-runs -t NAME\`, or for as many runs as you like by \`quorate conform NAME --simulate\`. ${describeNodes(lockstep)} No run or step is left out. Every variable that a safety property reads is compared, unless it is a ghost or no node has it. A variable counts as compared if a run diverges when its changes are hidden from the comparison.
 
 The spec of a replicated log says nothing about what its commands do. So the plans that run the key-value store, the lock service or the database also execute the committed commands on a short model, and compare every reply and replica with it. A model shares no code with its state machine, but is not verified by the checker as a spec is.
 
 "Branches taken" is V8's coverage of the protocol's own files in ${COVERAGE_RUNS} runs of its plan, without the setups for default settings, real clients and resource managers. It includes code that only a server calls, such as backups and status reports, and excludes the shared kit. Two-phase commit has the lowest share, mostly because these runs neither replace a lost disk nor use a resource manager. \`npm run conformance:coverage\` lists the missed lines.
 
 ${markdownTable(
-  ["implementation", "spec", "which refines", "nodes", "branches taken", "seeded bugs caught"],
+  ["implementation", "spec", "which refines", "branches taken", "seeded bugs caught"],
   await Promise.all(lockstep.map(formatLockstepRow)),
 )}
 ### Specs that are proved

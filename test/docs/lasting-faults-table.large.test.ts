@@ -6,6 +6,7 @@ import { PlanRunner } from "../../checker/testing/protocol/plan-runner.ts";
 import { LASTING_FAULT_KINDS } from "../../impl/runtime/simulator/lasting-faults.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
 import { expectTable } from "../tables.ts";
+import { formatNames } from "./protocols/markdown.ts";
 
 /** Byzantine broadcast tolerates no fault with fewer. */
 const NODES = 4;
@@ -39,7 +40,7 @@ const NEEDED: Readonly<Record<string, string>> = {
 };
 
 /** Takes runs until the protocol has survived each kind of fault that its plan does not exclude. */
-const buildRow = async (name: string): Promise<string> => {
+const buildCells = async (name: string): Promise<string[]> => {
   const runner = new PlanRunner(await conformancePlans[name](), { nodes: NODES });
   const needsAll = NEEDED[name] === ALL_NODES;
   const cells = new Map<string, string>();
@@ -57,14 +58,19 @@ const buildRow = async (name: string): Promise<string> => {
   }
   expect(cells.size, name).toBe(needsAll ? 0 : LASTING_FAULT_KINDS.length);
   const answers = LASTING_FAULT_KINDS.map((kind) => cells.get(kind) ?? "no");
-  return `| \`${name}\` | ${answers.join(" | ")} | ${NEEDED[name]} |`;
+  return [...answers, NEEDED[name]];
 };
 
 test("the table of lasting faults says what the plans' runs survive", async () => {
   const names = Object.keys(conformancePlans).sort();
   expect(Object.keys(NEEDED)).toEqual(names);
-  const rows: string[] = [];
-  for (const name of names) rows.push(await buildRow(name));
+  // Implementations with the same answers share a row.
+  const namesByCells = new Map<string, string[]>();
+  for (const name of names) {
+    const cells = (await buildCells(name)).join(" | ");
+    namesByCells.set(cells, [...(namesByCells.get(cells) ?? []), name]);
+  }
+  const rows = [...namesByCells].map(([cells, group]) => `| ${formatNames(group)} | ${cells} |`);
   expectTable(
     "lasting-faults",
     `# Lasting faults

@@ -1,6 +1,6 @@
 // For each plan: the exceptions that its option `calm` declares, as its protocol's page states them.
+// The index of the protocols says once that a request to a log may queue behind earlier ones.
 
-const LOG = ["A request may queue behind earlier ones."];
 const VOTES = [
   "A vote waits for those of the other sites.",
   "A transaction may abort if a site votes no.",
@@ -14,7 +14,6 @@ export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "A lone request backs off once if a fault has left its node with a higher `Prepare` but no `Accept`, because that looks like a race.",
   ],
   database: [
-    ...LOG,
     "A `wait` may take as long as it asks for.",
     "Conflicts and deadlocks count as answers.",
   ],
@@ -29,18 +28,17 @@ export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "An `acquire` waits while another owner has the lock, and may then end as `waiting`.",
   ],
   "leader-follower": [
-    ...LOG,
     "Without a leader, commands wait for a `promote`.",
     "A `promote` waits once for the replicas that are down.",
     "A replica that needs a snapshot answers only after loading it.",
     "The read concerns `majority` and `linearizable` are refused unless writes reach a majority.",
   ],
-  "lock-service": [...LOG, "`held` and `lost` count as answers."],
+  "lock-service": ["`held` and `lost` count as answers."],
   "multi-leader": [],
-  "multi-paxos": LOG,
+  "multi-paxos": [],
   paxos: ["Proposers that race for a name may back off.", "A `learn` may get `undecided`."],
   "paxos-commit": VOTES,
-  "primary-backup": LOG,
+  "primary-backup": [],
   "quorum-store": [
     "A request that needs more replicas than are up may time out.",
     "A node at its limit of operations answers `unavailable`.",
@@ -49,7 +47,6 @@ export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "A listing may take a round trip for each key.",
   ],
   raft: [
-    ...LOG,
     "A node may turn clients away, and miss its leader, from its removal until it has joined again.",
     "Changes of members take turns, and adding a node waits until it is up and has caught up.",
     "A change or a transfer is refused if it is invalid or meets another transfer.",
@@ -68,5 +65,5 @@ export const CALM_EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "Invalid requests are refused, and a transfer aborts if the accounts do not allow it, or a store cannot do its work.",
     "A repeated transfer may get its earlier abort again.",
   ],
-  zab: [...LOG, "The leader's election timer fires, to check that it still has a quorum."],
+  zab: ["The leader's election timer fires, to check that it still has a quorum."],
 };
