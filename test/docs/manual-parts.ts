@@ -71,10 +71,10 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
       "reference/mappings",
     ],
   },
-  { name: "Protocols", maxWords: 86_500, paths: ["protocols/"] },
+  { name: "Protocols", maxWords: 85_700, paths: ["protocols/"] },
   {
     name: "Comparisons",
-    maxWords: 11_200,
+    maxWords: 10_770,
     paths: [
       "explanation/lessons",
       "explanation/shared-architectures",
