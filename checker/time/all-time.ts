@@ -13,9 +13,6 @@ import { toAbsoluteTrace, toRelativeTrace } from "./absolute-traces.ts";
 import { findNeed, growMemory, removeNeed, type TimeMemory } from "./memory.ts";
 import { createRelativeInstance, type RelativeInstance } from "./relative-instance.ts";
 
-export { searchFirstTicks } from "./first-ticks.ts";
-export { canReadFunctions } from "./relative-instance.ts";
-
 type AnyInstance = Instance<AnySpec>;
 
 type Outcome = Pick<Result, "message" | "seconds"> & {

@@ -7,7 +7,7 @@
 import { createContext } from "../../specs/language/processes/process-context.ts";
 import type { SpecFunction } from "../loader/captures/closures.ts";
 import { readFunctionSource } from "../loader/captures/function-source.ts";
-import { readCaptured } from "../loader/captures/read-captured.ts";
+import { canReadCaptured, readCaptured } from "../loader/captures/read-captured.ts";
 import { analyzeFunction } from "../loader/captures/syntax.ts";
 import { memoize } from "../loader/project/lookups.ts";
 import type { Untyped } from "../model/schema/schema.ts";
@@ -61,7 +61,7 @@ const copies = new WeakMap<SpecFunction, SpecFunction>();
 /** Returns undefined for a function that cannot be copied, such as a built-in one. */
 const createCopy = (fn: SpecFunction): SpecFunction | undefined => {
   const copy = compile(readFunctionSource(fn));
-  if (typeof copy === "string") return undefined;
+  if (typeof copy === "string" || !canReadCaptured(fn)) return undefined;
   return copies.set(fn, copy(fn)).get(fn);
 };
 

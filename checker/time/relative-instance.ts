@@ -10,7 +10,7 @@ import { withQuantifierListener } from "../../specs/language/quantify.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { boolean } from "../../specs/language/types/domain.ts";
 import type { SpecFunction } from "../loader/captures/closures.ts";
-import { readCaptured } from "../loader/captures/read-captured.ts";
+import { canReadCaptured } from "../loader/captures/read-captured.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { keepSource } from "../model/definition/identity-check.ts";
 import {
@@ -56,16 +56,14 @@ export interface RelativeInstance extends AnyInstance {
   readonly errors: readonly Error[];
 }
 
-/** A copy of a function needs the variables that it captures, which only Node's inspector shows. */
-export const canReadFunctions = (): boolean => "slots" in readCaptured(invoke);
-
 export const createRelativeInstance = (
   instance: AnyInstance,
   memory: TimeMemory,
 ): RelativeInstance => {
   const absolute = buildModel(instance, undefined, false);
   validateUseOfTime(absolute);
-  if (!canReadFunctions())
+  // A copy of a function needs the variables that it captures.
+  if (!canReadCaptured(withQuantifierListener))
     throw new SpecError(
       `${instance.spec.name} has instants, and a browser cannot look into the functions that use them. Run this in Node.js.`,
     );

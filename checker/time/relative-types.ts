@@ -36,7 +36,7 @@ export const createRelativeState = (spec: Untyped, memory: TimeMemory): Untyped 
 };
 
 /** Returns the variables of a spec with another type in place of each `instant`. */
-export const replaceInstants = (
+const replaceInstants = (
   { name, state }: Untyped,
   createType: (field: string) => object,
 ): Untyped => {

@@ -171,3 +171,34 @@ test("Ctrl+Z undoes Reset, and the list of examples keeps the text from before i
   await chooseExample("withdrawal-before-reset-1");
   expect(await check()).toMatch(/^violated ?booking\/2 /);
 });
+
+test("a design with instants is verified for all time, with the counts that Node has", async () => {
+  await chooseExample("timed-job");
+  await chooseInstance("pausing");
+  expect(await check()).toMatch(/^verified ?timed-job\/pausing .*all 105 states/);
+});
+
+test("a bug after a long wait is found, and its ticks are one step", async () => {
+  const status = await checkSpec(`import { boolean, instance, instant, spec } from "quorate";
+    const hasWaited = (now: number, since: number, ticks: number) => now - since >= ticks;
+    const alarm = ({ ticks }: { ticks: number }) => spec({
+      name: "alarm",
+      state: { now: instant, since: instant, rings: boolean },
+      init: { now: 0, since: 0, rings: false },
+      actions: {
+        tick: { clock: true, effect(s) { s.now++; } },
+        ring: { guard: (s) => hasWaited(s.now, s.since, ticks), effect(s) { s.rings = true; } },
+      },
+      invariants: { isQuiet: (s) => !s.rings },
+    });
+    export default instance(alarm, { ticks: 60 });`);
+  expect(status).toMatch(/^violated ?alarm\/60 isQuiet/);
+  await viewer().getByRole("option", { name: "60 tick(), 60 times" }).waitFor();
+  expect(await viewer().getByRole("option").count()).toBe(3);
+});
+
+test("a use of an instant that cannot be checked is an error at its line", async () => {
+  await chooseExample("timed-job");
+  await replaceText("s.now++", "s.now += s.now % 2");
+  expect(await check()).toMatch(/^error ?\S*timed-job\.ts:\d+ .*`s.now % 2` takes the remainder/);
+});

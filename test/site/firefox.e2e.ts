@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { findBrowser } from "../checker/report/browser.ts";
-import { TOP } from "../docs/pages.ts";
+import { blocksOf, TOP } from "../docs/pages.ts";
 import { serveSite } from "./built-site.ts";
 import { FIXED, STEP_LINE, withStep } from "./reader.ts";
 
@@ -64,4 +64,13 @@ test.each([
   expect(await checkSpec(withStep(body))).toMatch(
     new RegExp(`^error ?withdrawal\\.ts:${STEP_LINE} .*withdraw\\b.*${text}`),
   );
+});
+
+test("in Firefox, a design with instants is verified for all time", async () => {
+  const { text } = blocksOf("file").find(({ name }) => name === "printer-lease.ts")!;
+  const finishesAtOnce = text.replace(
+    "clock: true,",
+    "clock: true, guard: (s) => Client.every((c) => !s.client[c].printing),",
+  );
+  expect(await checkSpec(finishesAtOnce)).toMatch(/^verified ?printer-lease\/4 /);
 });

@@ -17,6 +17,9 @@ export interface Captures extends Pick<ReadonlyMap<string, unknown>, "has" | "ge
 /** The innermost scope comes first, and the last one is the global object. */
 type ScopeChain = ArrayLike<{ readonly object: Readonly<Record<string, unknown>> }>;
 
+/** Node's inspector can read every function. */
+export const canReadCaptured = (_: object): boolean => true;
+
 export const readCaptured = (fn: object, { includesGlobals = false } = {}): Captures => {
   const slots = readHidden(fn);
   const scopes = Array.from((slots.get("[[Scopes]]") ?? []) as ScopeChain, ({ object }) => object);

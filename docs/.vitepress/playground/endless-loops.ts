@@ -9,6 +9,7 @@
 import type { Node, Program } from "@babel/types";
 import { listChildren } from "../../../checker/loader/syntax/nodes.ts";
 import { realClock } from "../../../checker/platform/runtime.browser.ts";
+import { type Insertion, insertCode } from "./insert-code.ts";
 import type { Outcome, SourceLocation } from "./types.ts";
 
 export const LOOP_TIMER = "__startLoopTimer";
@@ -35,7 +36,7 @@ export const startLoopTimer = (file: string, line: number): (() => void) => {
 
 /** Gives each loop of a module a timer, and adds no line. */
 export const timeLoops = (text: string, program: Program, file: string): string => {
-  const insertions: [offset: number, code: string][] = [];
+  const insertions: Insertion[] = [];
   // A label must stay directly before its loop, so the timer goes before the label.
   const visit = (node: Node, start: number): void => {
     const body = LOOPS.test(node.type) && "body" in node ? (node.body as Node) : undefined;
@@ -47,11 +48,7 @@ export const timeLoops = (text: string, program: Program, file: string): string 
     if (body) insertions.push([body.end!, " }"], [node.end!, " }"]);
   };
   visit(program, 0);
-  insertions.sort(([a], [b]) => a - b);
-  const pieces = insertions.map(
-    ([offset, code], i) => text.slice(insertions[i - 1]?.[0] ?? 0, offset) + code,
-  );
-  return pieces.join("") + text.slice(insertions.at(-1)?.[0] ?? 0);
+  return insertCode(text, insertions);
 };
 
 /** Turns the outcome of a run with timers into the report of its endless loop, if it has met one. */

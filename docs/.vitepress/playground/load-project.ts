@@ -4,6 +4,7 @@ import type { Program } from "@babel/types";
 import { transform } from "sucrase";
 import * as quorate from "../../../checker/index.ts";
 import { dirname, memoryFiles, resolve } from "../../../checker/platform/files.browser.ts";
+import { addProbes } from "./closure-probes.ts";
 import { LOOP_TIMER, startLoopTimer, timeLoops } from "./endless-loops.ts";
 import type { Project, SourceLocation } from "./types.ts";
 
@@ -38,6 +39,8 @@ const resolveImport = (specifier: string, importer: string): string | undefined 
 export const loadProject = ({ files, entry }: Project, timesLoops: boolean): object => {
   for (const [file, text] of Object.entries(files)) memoryFiles.set(resolve(file), text);
   const modules = new Map<string, object>();
+  // Only the check of instants needs probes, and adding them takes time.
+  const needsProbes = Object.values(files).some((text) => /\binstant\b/.test(text));
 
   const load = (path: string): object => {
     if (modules.has(path)) return modules.get(path)!;
@@ -68,8 +71,9 @@ export const loadProject = ({ files, entry }: Project, timesLoops: boolean): obj
       transforms: ["typescript", "imports"],
       disableESTransforms: true,
     });
+    const runnable = needsProbes ? addProbes(code) : code;
     // The wrapper adds no line, and sourceURL puts the file's name into stack traces.
-    const wrapped = `(function (require, exports, __moduleUrl, ${LOOP_TIMER}) {${code}\n})\n//# sourceURL=${path}`;
+    const wrapped = `(function (require, exports, __moduleUrl, ${LOOP_TIMER}) {${runnable}\n})\n//# sourceURL=${path}`;
     // biome-ignore lint/security/noGlobalEval: running the spec is the job of this sandboxed worker.
     globalThis.eval(wrapped)(require, exports, path, startLoopTimer);
     return exports;

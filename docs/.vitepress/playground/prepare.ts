@@ -1,16 +1,15 @@
 // Writes what the playground needs from the repository into ./dist: the examples, the bundles
 // of the workers and the trace viewer. It also writes the home page's spec and counterexample.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { basename, join, resolve } from "node:path";
-import type { Plugin } from "esbuild";
+import { basename, join } from "node:path";
 import { check } from "../../../checker/check/check.ts";
 import { readCatalogueSources } from "../../../checker/cli/catalogue-sources.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { renderDocument } from "../../../checker/report/page/document.ts";
 import { buildTraceData, NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import { catalogue } from "../../../specs/index.ts";
-import { DOCS, REPOSITORY } from "../paths.ts";
+import { DOCS } from "../paths.ts";
+import { bundleWithProbes, bundleWorker } from "./bundle-worker.ts";
 import { findDefaultChoice, listChoices } from "./choices.ts";
 import { collectDeclarations } from "./prepare-types.ts";
 import type { Example } from "./types.ts";
@@ -79,41 +78,6 @@ const readExamples = (): Promise<Example[]> =>
       .map(({ protocol }) => readCatalogueExample(protocol, "Protocols")),
   ]);
 
-/** Applies the `browser` field of package.json, which names built files, to their sources. */
-const useBrowserModules = (): Plugin => {
-  const { browser } = JSON.parse(readFileSync(join(REPOSITORY, "package.json"), "utf8"));
-  const toSource = (built: string) =>
-    join(REPOSITORY, built.replace(/^\.\/dist\/(.*)\.js$/, "$1.ts"));
-  const replacements = new Map(
-    Object.entries<string>(browser).map(([from, to]) => [toSource(from), toSource(to)]),
-  );
-  return {
-    name: "browser-modules",
-    setup: (build) =>
-      build.onResolve({ filter: /^\..*\.ts$/ }, ({ path, resolveDir }) => {
-        const replacement = replacements.get(resolve(resolveDir, path));
-        return replacement === undefined ? undefined : { path: replacement };
-      }),
-  };
-};
-
-/** Each worker is one classic script, because the checker's starts from a blob. */
-const bundleWorkers = async (): Promise<void> => {
-  // Quorate's own esbuild, not the older one that VitePress brings.
-  const esbuild: typeof import("esbuild") = createRequire(join(REPOSITORY, "package.json"))(
-    "esbuild",
-  );
-  await esbuild.build({
-    entryPoints: [join(FOLDER, "worker.ts"), join(FOLDER, "type-worker.ts")],
-    outdir: OUTPUT,
-    bundle: true,
-    minify: true,
-    format: "iife",
-    target: "es2022",
-    plugins: [useBrowserModules()],
-  });
-};
-
 const renderViewerTemplate = (): string =>
   renderDocument(
     // viewer.ts replaces this with the data of a trace.
@@ -129,4 +93,6 @@ writeFileSync(join(OUTPUT, "examples.json"), JSON.stringify(examples));
 writeFileSync(join(OUTPUT, "declarations.json"), JSON.stringify(collectDeclarations()));
 await writeHomeExample(examples[0]);
 writeFileSync(join(OUTPUT, "viewer.html"), renderViewerTemplate());
-await bundleWorkers();
+writeFileSync(join(OUTPUT, "worker.js"), await bundleWithProbes(join(FOLDER, "worker.ts")));
+const typeWorker = await bundleWorker(join(FOLDER, "type-worker.ts"));
+writeFileSync(join(OUTPUT, "type-worker.js"), typeWorker.code);

@@ -10,6 +10,7 @@ import { formatProgress } from "../../../checker/report/progress-text.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Result, Trace } from "../../../checker/result.ts";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
+import { installProbeReader } from "./closure-probes.ts";
 import { explainEndlessLoop } from "./endless-loops.ts";
 import { loadInstance } from "./load-instance.ts";
 import { SourceError } from "./load-project.ts";
@@ -25,6 +26,7 @@ const SETTLE_MS = 30;
 const HEARTBEAT_MS = 250;
 
 setParser(parse);
+installProbeReader();
 
 const send = (message: WorkerMessage): void => postMessage(message);
 

@@ -9,7 +9,6 @@ import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { prove } from "../../../checker/prove/prove.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { createErrorLocator } from "../../../checker/source/error-location.ts";
-import { searchFirstTicks } from "../../../checker/time/first-ticks.ts";
 import {
   boolean,
   breaks,
@@ -112,14 +111,6 @@ describe("the check of a lease", () => {
     const { violations } = await simulate(hasty, { seed: 1, runs: 500 });
     expect(replay(violations[0], hasty).confirmed).toBe(true);
     expect(await simulate(safe, { seed: 1, runs: 20 })).toMatchObject({ violations: [] });
-  });
-
-  test("finds the bug in a browser, but gives no pass there", async () => {
-    expect((await searchFirstTicks(hasty, checkQuickly)).verdict).toBe("violated");
-    expect(await searchFirstTicks(safe, checkQuickly)).toMatchObject({
-      verdict: "incomplete",
-      message: expect.stringContaining("nothing fails in the first 20 ticks"),
-    });
   });
 
   test("is refused by prove and by the symbolic engine", async () => {
