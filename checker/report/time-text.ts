@@ -13,8 +13,12 @@ export interface StepGroup {
   readonly last: number;
 }
 
-/** Groups the steps of a trace, starting with the initial state. */
-export const groupTicks = (trace: Trace, spec: AnySpec | undefined): StepGroup[] => {
+/** Groups the steps of a trace, starting with the initial state. `startsGroup` asks for further breaks. */
+export const groupTicks = (
+  trace: Trace,
+  spec: AnySpec | undefined,
+  startsGroup = (_step: number) => false,
+): StepGroup[] => {
   const { steps, loop, kind } = trace;
   // A loop starts at a state that must be shown, and a property of steps is about the last one alone.
   const isBlamed = (i: number) =>
@@ -23,6 +27,7 @@ export const groupTicks = (trace: Trace, spec: AnySpec | undefined): StepGroup[]
     i > 1 &&
     i - 1 !== loop &&
     !isBlamed(i) &&
+    !startsGroup(i) &&
     isTick(steps[i], spec) &&
     steps[i].action === steps[i - 1].action &&
     isSameJson(steps[i].args, steps[i - 1].args);

@@ -8,6 +8,7 @@ import { evaluateExpression } from "../../report/page/evaluate.ts";
 import { buildExpressionScope } from "../../report/page/explore-page.ts";
 import { formatShownState, getShownState, omitHiddenBySpec } from "../../report/shown-state.ts";
 import { escapeControlCharacters, indent } from "../../report/text-layout.ts";
+import { addRepetitions, groupTicks } from "../../report/time-text.ts";
 import { formatStepLines } from "../../report/trace-text.ts";
 import { formatAction } from "../../report/value-text.ts";
 import { createOriginalTextFinder } from "../../source/original-text.ts";
@@ -75,12 +76,13 @@ const handleInput = (walker: Walker, instance: AnyInstance, command: string): re
 const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[] => {
   const trace = omitHiddenBySpec(walker.trace(), spec);
   const violated = walker.violated();
-  const [before, last] = trace.steps.slice(-2);
+  const group = groupTicks(trace, spec).at(-1)!;
+  const [before, last] = [trace.steps[group.first - 1], trace.steps[group.last]];
   return [
-    ...(last === undefined
-      ? ["initially", ...formatShownState(before, spec).map((text) => `  ${text}`)]
+    ...(before === undefined
+      ? ["initially", ...formatShownState(last, spec).map((text) => `  ${text}`)]
       : [
-          `step ${trace.steps.length - 1}: ${formatAction(last.action, last.args, spec)}`,
+          `step ${group.last}: ${addRepetitions(formatAction(last.action, last.args, spec), group)}`,
           ...formatStepLines(before, last, spec).map((text) => `  ${text}`),
         ]),
     ...(violated.length > 0 ? [`violated: ${violated.join(", ")}`] : []),

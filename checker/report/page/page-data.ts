@@ -85,6 +85,8 @@ export interface TraceFacts {
   readonly dropped?: readonly DroppedSend[];
   readonly transfers?: readonly Transfer[];
   readonly steps: readonly StepEvent[];
+  /** Set if ticks are folded: how many steps the row of each step stands for, or 0 if it has none. */
+  readonly rowSizes?: readonly number[] | undefined;
   /** For an infinite run: the step where the trouble starts. Other pages open at their last step. */
   readonly openingStep?: number | undefined;
   /** For a loop of a spec with instants: how long one round takes, such as `2 ticks`. */

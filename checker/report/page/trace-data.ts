@@ -20,6 +20,7 @@ import { formatPartCalls } from "../process-text.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
 import { getVariableShapes, isSameJson } from "../state-shape.ts";
 import { formatLoopDuration } from "../time-text.ts";
+import { foldTicks } from "./fold-ticks.ts";
 import { findLanes } from "./lanes.ts";
 import { findOpeningStep } from "./opening-step.ts";
 import type { Patch, TraceData, TraceFacts } from "./page-data.ts";
@@ -77,7 +78,7 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
   return {
     ...trace,
     ...why,
-    facts,
+    facts: foldTicks(facts, trace, model.spec),
     initial: states[0],
     steps,
     ...(hidden.length > 0 && { hidden }),

@@ -24,6 +24,7 @@ import {
   two,
 } from "../../../specs/commit/two-phase-commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
+import { pausing } from "../../../specs/patterns/timed-job.instances.ts";
 import { sending } from "../report/sending.ts";
 
 const withSpecialCharacters = instance(sending, { node: "</script><b>é.~&?#\u001b", messages: 2 });
@@ -149,4 +150,10 @@ test("in the terminal, entering a number takes that step", async () => {
   expect(lines).toContain("  tmCommit(): everyonePrepared does not hold");
   expect(lines.filter((line) => line === "> initially")).toHaveLength(1);
   expect(await printed).toContain("> Enter a number from 1 to 5, or a command.");
+});
+
+test("the terminal shows ticks in a row as one step", async () => {
+  const [input, output] = [new PassThrough().end("q\n"), new PassThrough()];
+  await exploreInTerminal(pausing, { from: 0, run: "tick.tick.tick" }, { input, output });
+  expect(await text(output.end())).toContain("step 3: tick(), 3 times\n  now: 0 -> 3\n");
 });

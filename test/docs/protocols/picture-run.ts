@@ -234,7 +234,15 @@ const buildPictureData = (
   const notes = { ...collect(({ note }) => note), ...(initially && { 0: initially }) };
   return {
     ...data,
-    facts: { ...data.facts, processes, steps: events, messages, transfers: drawn },
+    // A script has a line for each tick, and may give it a note.
+    facts: {
+      ...data.facts,
+      processes,
+      steps: events,
+      messages,
+      transfers: drawn,
+      rowSizes: undefined,
+    },
     hidden: [...(data.hidden ?? []), ...hide],
     annotations: { title, outcome, lanes, notes },
   };

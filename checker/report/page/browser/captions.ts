@@ -23,6 +23,7 @@ import {
 } from "../values.ts";
 import { isHidden, listShownReads, omitHiddenFields } from "./hidden.ts";
 import { type FieldValue, getProcessShape, listRecords, qualifyField } from "./process-state.ts";
+import { formatRepetitions } from "./rows.ts";
 
 /** The name of a process. The lane `undefined` has the steps that no process takes. */
 export type LaneName = string | undefined;
@@ -72,7 +73,7 @@ export const describeAction = (
     const text = `${name}=${formatValue(value)}`;
     return isStored(value, text) ? [] : [text];
   });
-  return [data.steps[step].action, ...args];
+  return [data.steps[step].action + formatRepetitions(data, step), ...args];
 };
 
 // Shared variables

@@ -104,7 +104,7 @@ export const drawCanvas = (
   scene: Scene,
   followArrow: ArrowHandler,
 ): { nodes: SVGElement[]; marks: SVGElement[][] } => {
-  const { data, getLane, isRace, layout, sendings, transfers } = scene;
+  const { data, getLane, hasRow, isRace, layout, sendings, transfers } = scene;
   const events = data.facts.steps;
   const marks = events.map((): SVGElement[] => []);
   const labels = events.map((_, step) => [
@@ -112,6 +112,7 @@ export const drawCanvas = (
     ...layout.transferLabels[step],
   ]);
   const obstacles = events.map((event, step) => {
+    if (!hasRow[step]) return [];
     const lanes = listParticipants(event)
       .map(getLane)
       .filter((lane) => lane >= 0);
@@ -123,7 +124,7 @@ export const drawCanvas = (
     return [...dots, ...boxes, ...labels[step].map(({ box }) => box)];
   });
   const drawnSteps = [...events.keys()].filter(
-    (step) => step > 0 && (isRace || events[step].fault !== "loses"),
+    (step) => step > 0 && hasRow[step] && (isRace || events[step].fault !== "loses"),
   );
   for (const step of drawnSteps) marks[step].push(drawEvent(scene, step));
   const eventNodes = marks.flat();

@@ -16,6 +16,7 @@ import {
 import type { DiagramContent } from "./layout.ts";
 import { groupTransfers, listSendings } from "./messages.ts";
 import { listFieldValues } from "./process-state.ts";
+import { formatRepetitions, getRowSize } from "./rows.ts";
 
 const FAULTS = ["crashes", "restarts", "loses", "duplicates"];
 
@@ -101,7 +102,8 @@ export const labelStep = (data: TraceData, step: number): [name: string, details
   const { action, args } = data.steps[step];
   const { fault, connection, isIgnored } = data.facts.steps[step];
   if (fault === "breaks") return ["connection breaks", ""];
-  if (connection === undefined) return [action, formatExtraArgs(data, step)];
+  if (connection === undefined)
+    return [action, formatExtraArgs(data, step) + formatRepetitions(data, step)];
   // The lane shows who learns of the event, so only the other end is named.
   const peer = connection.startsWith("client")
     ? `to ${formatValue(args.server)}`
@@ -139,6 +141,7 @@ export const buildContent = (
 ): DiagramContent => {
   const { facts, steps } = data;
   const isRace = facts.messages.length === 0 && (facts.transfers ?? []).length === 0;
+  const hasRow = steps.map((_, step) => getRowSize(data, step) > 0);
   const columns = buildColumns(data, states);
   const idleProcesses = listIdleProcesses(data, data.annotations ? 0 : columns.length, isCrowded);
   const laneNames = listLanes(data, isRace).filter(
@@ -151,6 +154,7 @@ export const buildContent = (
     return {
       name: nameLane(data, name, laneNames.length === 1),
       cells: facts.steps.map(({ by }, step) => {
+        if (!hasRow[step]) return [];
         const stored = fields[step] ?? [];
         const isNamedHere = isRace && step > 0 && by === name;
         const action = isNamedHere ? describeAction(data, step, stored) : [];
@@ -163,6 +167,7 @@ export const buildContent = (
   });
   return {
     isRace,
+    hasRow,
     hasLoop:
       data.why?.rising !== undefined || (data.loop !== undefined && data.loop < steps.length - 1),
     lanes,
@@ -173,7 +178,7 @@ export const buildContent = (
     notes: steps.map((_, step) => data.annotations?.notes[step] ?? ""),
     columns,
     actorLanes: facts.steps.map(({ by, environment, fault }, step) =>
-      step === 0 || fault === "loses" || (by === undefined && environment)
+      step === 0 || !hasRow[step] || fault === "loses" || (by === undefined && environment)
         ? -1
         : laneNames.indexOf(by),
     ),

@@ -22,6 +22,7 @@ import {
   type SizedTrack,
 } from "./layout.ts";
 import { createLegend } from "./legend.ts";
+import { formatRepetitions, getRowSize } from "./rows.ts";
 
 export interface Diagram {
   readonly nodes: readonly HTMLElement[];
@@ -57,7 +58,8 @@ const createRow = (data: TraceData, step: number, select: (step: number) => void
       role: "option",
       id: `step-${step}`,
       "aria-selected": "false",
-      "aria-label": `${step} ${step === 0 ? "initially" : (data.steps[step].title ?? formatAction(data.steps[step]))}`,
+      "aria-label": `${step} ${step === 0 ? "initially" : (data.steps[step].title ?? formatAction(data.steps[step]))}${formatRepetitions(data, step)}`,
+      hidden: getRowSize(data, step) === 0,
       class: isFault(data.facts.steps[step]) && "fault",
       click: () => select(step),
     },

@@ -6,9 +6,13 @@ import type { TraceData, TraceFacts } from "../page-data.ts";
 import type { Reason } from "../reasons.ts";
 import { formatValue } from "../values.ts";
 import { type Child, code, el } from "./dom.ts";
+import { getRowSize } from "./rows.ts";
 
 const joinList = (parts: readonly Child[]) =>
   parts.flatMap((part, i) => [i === 0 ? "" : i < parts.length - 1 ? ", " : " and ", part]);
+
+const formatSteps = (first: number, last: number): string =>
+  first === last ? `step ${first}` : `steps ${first} to ${last}`;
 
 const describeVerdict = (data: TraceData): Child => {
   const last = data.steps.length - 1;
@@ -76,7 +80,7 @@ const describeVerdict = (data: TraceData): Child => {
         ": ",
         loop === last
           ? `the system can stay in the state after step ${last} forever`
-          : `steps ${loop + 1} to ${last} can repeat forever`,
+          : `${formatSteps(loop + 1, last)} can repeat forever`,
         data.why?.needsFullNetwork
           ? ", but only because a full network drops messages"
           : ", which the spec allows",
@@ -157,12 +161,11 @@ const describeFairness = ({ summary, literals }: FairnessAdvice): Child => [
 const linkRepeatedRound = ({ why }: TraceData): Child => {
   if (why?.rising === undefined) return [];
   const [first, last] = why.rising.example;
-  const steps = first === last ? `step ${first}` : `steps ${first} to ${last}`;
   return el(
     "p",
     { class: "because" },
     "The arrow marks the round that repeats with a higher number each time: ",
-    el("a", { href: `#step-${first}` }, steps),
+    el("a", { href: `#step-${first}` }, formatSteps(first, last)),
     ".",
   );
 };
@@ -172,9 +175,12 @@ const MIN_STEPS_FOR_LINKS = 9;
 const MAX_LINKED_STEPS = 5;
 
 /** A long trace does not fit the window, so a crash that set it off could be out of sight. */
-const linkEnvironmentSteps = ({ steps, facts, annotations, kind }: TraceData): Child => {
+const linkEnvironmentSteps = (data: TraceData): Child => {
+  const { steps, facts, annotations, kind } = data;
   if (kind === undefined || annotations || steps.length - 1 < MIN_STEPS_FOR_LINKS) return [];
-  const found = [...steps.keys()].filter((step) => step > 0 && facts.steps[step].environment);
+  const found = [...steps.keys()].filter(
+    (step) => step > 0 && getRowSize(data, step) > 0 && facts.steps[step].environment,
+  );
   const links: Child[] = found
     .slice(0, MAX_LINKED_STEPS)
     .map((step) => [

@@ -13,6 +13,8 @@ export interface DiagramContent {
   readonly lanes: readonly Track[];
   readonly columns: readonly Track[];
   readonly stepNames: readonly string[];
+  /** False for each tick that the row of a later one stands for. It takes no room. */
+  readonly hasRow: readonly boolean[];
   /** The note on each step, or "". */
   readonly notes: readonly string[];
   /** The messages that each step puts into a network. */
@@ -393,7 +395,8 @@ const layOutRows = (
   freeHeight: number,
 ): VerticalLayout => {
   const rows = content.stepNames.map((_, step) => measureRow(content, across, step));
-  const stretch = (least: number) => rows.map(({ height }) => Math.max(least, height));
+  const stretch = (least: number) =>
+    rows.map(({ height }, step) => (content.hasRow[step] ? Math.max(least, height) : 0));
   let minHeight = MAX_STRETCHED_ROW_HEIGHT;
   while (minHeight > MIN_ROW_HEIGHT && sumOf(stretch(minHeight)) > freeHeight) minHeight--;
   const heights = stretch(minHeight);

@@ -18,6 +18,7 @@ import { renderTables } from "./database-tables.ts";
 import { type Child, code, el, toNodes } from "./dom.ts";
 import type { ExplorePanel } from "./explore-panel.ts";
 import { listRecords } from "./process-state.ts";
+import { findPreviousRow, formatRepetitions } from "./rows.ts";
 import { renderVariable } from "./state-table.ts";
 import { renderWhy } from "./why.ts";
 
@@ -113,11 +114,12 @@ const renderMessage = (verb: string, { value }: Pick<TracedMessage, "value">, no
 
 /** Renders what a step did. The initial state, at index 0, is not a step. */
 const renderEffects = (
-  { facts, steps }: TraceData,
+  data: TraceData,
   states: readonly State[],
   index: number,
   why: Child,
 ): Child => {
+  const { facts, steps } = data;
   const received = facts.messages.filter((message) =>
     message.received.some(({ step }) => step === index),
   );
@@ -152,6 +154,7 @@ const renderEffects = (
       "h2",
       {},
       steps[index].title ?? formatAction(steps[index], received.length + lost.length > 0),
+      formatRepetitions(data, index),
     ),
     el("p", {}, describeActor(facts.steps[index])),
     why,
@@ -181,9 +184,10 @@ export const createStepPanel = (
   const last = steps.length - 1;
   let shown = last;
   // The buttons outlive each step, and are never `disabled`, so that they keep the focus.
-  const createButton = (label: string, offset: number) =>
-    el("button", { type: "button", click: () => select(shown + offset) }, label);
-  const [previous, next] = [createButton("Previous", -1), createButton("Next", 1)];
+  const createButton = (label: string, getStep: () => number) =>
+    el("button", { type: "button", click: () => select(getStep()) }, label);
+  const previous = createButton("Previous", () => findPreviousRow(data, shown));
+  const next = createButton("Next", () => shown + 1);
   const position = el("span");
   const resume = explorer && el("a", {}, "Continue from here");
   const navigation = el("nav", {}, position, previous, next, resume);

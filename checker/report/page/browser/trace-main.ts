@@ -9,6 +9,7 @@ import { el, readPageData } from "./dom.ts";
 import { createExplorePanel } from "./explore-panel.ts";
 import { createHeader } from "./header.ts";
 import { createHelpDialog } from "./help.ts";
+import { findPreviousRow, findRow, getRowSize } from "./rows.ts";
 import { createStepPanel } from "./step-panel.ts";
 
 const data = readPageData<"trace">();
@@ -17,6 +18,8 @@ const last = data.steps.length - 1;
 // Each state shares its unchanged parts with the previous one.
 const states = [data.initial];
 for (let i = 1; i <= last; i++) states.push(applyPatch(states[i - 1], data.steps[i].patch));
+// A tick without a row shows no change, so the last of its row shows the changes of all.
+for (let i = 1; i <= last; i++) if (getRowSize(data, i) === 0) states[i] = states[i - 1];
 
 /** The panel of enabled steps, which only the explore page has. */
 const explorer = data.explore && createExplorePanel(data.explore, data.facts, states[last]);
@@ -53,7 +56,7 @@ let selected = last;
 const stepPanel = createStepPanel(data, states, (step) => select(step), explorer);
 
 const select = (step: number, url: "replace" | "keep" = "replace"): void => {
-  selected = Math.max(0, Math.min(last, step));
+  selected = findRow(data, Math.max(0, Math.min(last, step)));
   diagram.highlight(selected);
   if (url === "replace") updateUrl();
   scrollToSelection();
@@ -90,8 +93,9 @@ const scrollToSelection = () => {
 /** Moves the selected step up, so that the steps after it are visible, and the one before it. */
 const scrollToFollowingSteps = () => {
   const [heads] = diagram.nodes;
-  const row = diagram.rows[Math.max(0, selected - 1)];
-  if (selected <= 1) run.scrollTop = 0;
+  const previous = findPreviousRow(data, selected);
+  const row = diagram.rows[previous];
+  if (previous === 0) run.scrollTop = 0;
   else run.scrollTop += row.getBoundingClientRect().top - heads.getBoundingClientRect().bottom;
 };
 
@@ -148,7 +152,7 @@ document.addEventListener("keydown", (event) => {
   // The arrow keys scroll the details while those have the focus. j and k always change the step.
   const { activeElement } = document;
   const isInDetail = stepPanel.element.contains(activeElement) && !activeElement!.closest("nav");
-  const [next, previous] = [selected + 1, selected - 1];
+  const [next, previous] = [selected + 1, findPreviousRow(data, selected)];
   const to = {
     j: next,
     k: previous,
