@@ -100,7 +100,22 @@ test("a design with breaks gets its verdicts, and its trace words the break", as
   expect((await checkFeed(true)).verdict).toBe("verified");
 });
 
-test("a simulation finds it too", async () => {
+test("a spec with instants is an error that says where to check it", async () => {
+  const { instance, instant, spec } = quorate;
+  const clock = () =>
+    spec({
+      name: "clock",
+      state: { now: instant },
+      init: { now: 0 },
+      actions: { tick: { clock: true, effect: (s) => void s.now++ } },
+    });
+  expect(await quorate.check(instance(clock, {}))).toMatchObject({
+    verdict: "error",
+    message: expect.stringContaining("Run this in Node.js."),
+  });
+});
+
+test("a simulation finds the counterexample of the lock", async () => {
   expect((await quorate.simulate(specs.broken, { seed: 1 })).verdict).toBe("violated");
 });
 

@@ -68,9 +68,5 @@ test.each([
 
 test("in Firefox, a design with instants is verified for all time", async () => {
   const { text } = blocksOf("file").find(({ name }) => name === "printer-lease.ts")!;
-  const finishesAtOnce = text.replace(
-    "clock: true,",
-    "clock: true, guard: (s) => Client.every((c) => !s.client[c].printing),",
-  );
-  expect(await checkSpec(finishesAtOnce)).toMatch(/^verified ?printer-lease\/4 /);
+  expect(await checkSpec(text)).toMatch(/^verified ?printer-lease\/4-1-1 /);
 });
