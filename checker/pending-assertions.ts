@@ -6,6 +6,7 @@
 // their workers without waiting and without an event, and Jest drops a rejection whose test is over.
 // This file cannot import either runner, so it uses the state that they keep on the global object.
 
+import { escapeError } from "../specs/language/text/escape-text.ts";
 import { failOnExit, setRealTimeout, yieldToEventLoop } from "./platform/runtime.ts";
 import { listExternalFrames } from "./source/error-location.ts";
 
@@ -37,7 +38,7 @@ export const trackAssertion = async <T>(
     await release(findFailure?.(result));
     return result;
   } catch (error) {
-    failures.add(Object(error));
+    failures.add(Object(escapeError(error)));
     await release(error);
     throw error;
   }

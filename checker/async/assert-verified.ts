@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { trackAssertion } from "../pending-assertions.ts";
 import { NO_COLORS } from "../report/colors.ts";
-import { formatRows } from "../report/text-layout.ts";
+import { formatRows, joinReport } from "../report/text-layout.ts";
 import type { ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
@@ -37,7 +37,8 @@ const printCaveats = (result: ScenarioResult): void => {
     console.warn(scenarioText(result, { verbose: true }));
     return;
   }
-  for (const line of formatRows(buildUnobservedRows(result), NO_COLORS)) console.log(line);
+  for (const line of formatRows(buildUnobservedRows(result), NO_COLORS))
+    console.log(joinReport([line]));
 };
 
 /**

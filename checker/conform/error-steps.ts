@@ -1,6 +1,7 @@
 // Adds the steps of a run to an error that the user's code threw at its end.
 import type { ImplementationStep } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 import { toJsonOrText } from "./observation-json.ts";
 
 const HEADING = "\nthe steps that led to this error:\n";
@@ -15,7 +16,7 @@ export const formatStepsToError = (steps: readonly ImplementationStep[]): string
       ({ action, args }, i) =>
         `  ${omitted + i + 1}  ${action} ${JSON.stringify(toJsonOrText(args))}`,
     );
-  return lines.length === 0 ? "" : HEADING + lines.join("\n");
+  return lines.length === 0 ? "" : HEADING + lines.map(escapeControlCharacters).join("\n");
 };
 
 /**

@@ -139,8 +139,8 @@ const replayRun = ({ model, claim, initial, steps }: FittedRun) => {
     const reason = takeStep(walker, evaluator, step);
     if (reason === undefined) continue;
     const call = `${step.action}(${JSON.stringify(step.args)})`;
-    const text = `${instance.target}: step ${index + 1}: ${call} is not enabled: ${reason}.`;
-    return { confirmed: false, text };
+    const line = `${instance.target}: step ${index + 1}: ${call} is not enabled: ${reason}.`;
+    return { confirmed: false, text: joinReport([line]) };
   }
   const trace = buildClaimedTrace(walker, claim);
   let result: ReplayResult = { confirmed: true, message: "" };

@@ -2,6 +2,7 @@
 
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../async/definition.ts";
 import { check } from "../check/check.ts";
 import { FAILING_VERDICTS } from "../check/verdict.ts";
@@ -101,13 +102,17 @@ export const buildSpecTests = (
     const result = await getResult(instance).catch(() => undefined);
     const failingTest = result ? findFailingTest(result, listProperties(instance)) : INSTANCE_TEST;
     const holds = result?.properties[name]?.verdict === "verified";
-    if (failingTest !== undefined && failingTest !== name && !holds) deferTo?.(failingTest);
+    if (failingTest !== undefined && failingTest !== name && !holds)
+      deferTo?.(escapeControlCharacters(failingTest));
     return { result: await getResult(instance), holds, fails: failingTest === name };
   };
 
   const tests = new Map<string, SpecTest[]>();
-  const add = ({ target }: Pick<AnyInstance, "target">, name: string, run: SpecTest["run"]) =>
-    tests.set(target, [...(tests.get(target) ?? []), { name, run }]);
+  // A test runner prints titles as they are.
+  const add = ({ target }: Pick<AnyInstance, "target">, name: string, run: SpecTest["run"]) => {
+    const title = escapeControlCharacters(target);
+    tests.set(title, [...(tests.get(title) ?? []), { name: escapeControlCharacters(name), run }]);
+  };
   for (const instance of instances)
     for (const name of [...listProperties(instance), INSTANCE_TEST])
       add(instance, name, async (deferTo) => {
@@ -160,7 +165,7 @@ const createProgressLogger = ({ target }: AnyInstance) => {
   return (progress: Progress): void => {
     if (progress.seconds - lastLogSeconds < PROGRESS_INTERVAL_SECONDS) return;
     lastLogSeconds = progress.seconds;
-    console.log(formatProgress(target, progress, 200));
+    console.log(escapeControlCharacters(formatProgress(target, progress, 200)));
     for (const notice of listMergedAdvice(target, progress)) {
       if (!printedNotices.has(notice)) console.log(notice);
       printedNotices.add(notice);

@@ -1,11 +1,12 @@
 // Checks a scenario's invariants and witnesses between steps, and keeps them from affecting the run.
 
+import { removeColors } from "../../../specs/language/text/escape-text.ts";
 import { type Host, START_TIME_MS } from "../sandbox/host.ts";
 import { describeValue, isError } from "./describe-value.ts";
 import type { Invariant, Simulation } from "./simulation.ts";
 
 export const describeError = (error: unknown): string =>
-  isError(error) ? error.message : describeValue(error);
+  isError(error) ? removeColors(error.message) : describeValue(error);
 
 /** Fails the run unless the invariant returns true. */
 export const checkInvariant = (simulation: Simulation, { name, holds, at }: Invariant): void => {

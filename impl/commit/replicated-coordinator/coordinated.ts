@@ -1,6 +1,7 @@
 // Drives two-phase commit over resource managers, and logs each step in the replicated coordinator
 // (coordinator.ts). The driver is stateless: if its process dies, any other can finish its work.
 
+import { escapeLines } from "../../../specs/language/text/escape-text.ts";
 import type { Calls } from "../../kit/client.ts";
 import type { Logger } from "../../kit/logger.ts";
 import type { MachineSchema } from "../../kit/state-machine.ts";
@@ -76,7 +77,8 @@ const createAdapter = (
 ): ManagerAdapter => {
   const report: Report = (level, text) => {
     if (logger) logger[LOGGER_METHODS[level]]({ participant }, text);
-    else if (level !== "info") process.stderr.write(`quorate: ${level.toUpperCase()}: ${text}\n`);
+    else if (level !== "info")
+      process.stderr.write(`quorate: ${level.toUpperCase()}: ${escapeLines(text)}\n`);
   };
   const title = `the resource manager ${participant}`;
   return new ManagerAdapter(manager, { title, ownNames: OWN_NAMES, report, timeoutMs });

@@ -1,5 +1,6 @@
 // The events of a running node, and the log lines that describe them to an operator.
 import { match } from "ts-pattern";
+import { escapeLines } from "../../../specs/language/text/escape-text.ts";
 import type { Effect, Input, Lsn, NodeId, Protocol } from "../core.ts";
 import type { Leadership } from "../status.ts";
 import type { TransportEvent } from "../tcp/transport-event.ts";
@@ -41,8 +42,11 @@ export type NodeEvent<P extends Protocol> =
   | { readonly kind: "failed"; readonly error: Error };
 
 /** Returns the log line of an event, or undefined if such events are too frequent to log. */
-export const formatNodeEvent = <P extends Protocol>(event: NodeEvent<P>): string | undefined =>
-  event.kind === "step" ? undefined : formatLogLine(event);
+export const formatNodeEvent = <P extends Protocol>(event: NodeEvent<P>): string | undefined => {
+  const line = event.kind === "step" ? undefined : formatLogLine(event);
+  // A line may quote what a client or a peer has sent.
+  return line && escapeLines(line);
+};
 
 const formatLogLine = <P extends Protocol>(
   event: Exclude<NodeEvent<P>, { readonly kind: "step" }>,

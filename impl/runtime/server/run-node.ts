@@ -1,4 +1,6 @@
 // Runs a node as the main job of a process, with logging, signal handling and an exit status.
+
+import { escapeLines } from "../../../specs/language/text/escape-text.ts";
 import type { Protocol } from "../core.ts";
 import type { LogEnvironment } from "../wal/open-log.ts";
 import { formatNodeEvent, type NodeEvent } from "./node-event.ts";
@@ -53,7 +55,7 @@ export interface RunOptions<P extends Protocol> extends NodeOptions<P> {
 }
 
 const print = (self: string, text: string): void =>
-  void process.stderr.write(`${new Date().toISOString()} ${self} ${text}\n`);
+  void process.stderr.write(escapeLines(`${new Date().toISOString()} ${self} ${text}\n`));
 
 /** Returns a function that logs a node's events to stderr, at a limited rate. */
 export const createEventLogger = <P extends Protocol>(

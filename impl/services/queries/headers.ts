@@ -66,14 +66,14 @@ export const matchHeaders = (
         `Name the right header with "headers": { "${missing[0]}": "…" } in the table, or remove the column.`,
     );
   if (missing.length > 0)
-    process.emitWarning(
+    warn(
       `${file} has no column ${missing.join(" or ")}, so no row of ${table.name} gets a value for it. Add it to the file, or remove it from the table.`,
-      { code: "QUORATE_MISSING_COLUMN" },
+      "QUORATE_MISSING_COLUMN",
     );
   if (skipped.length > 0)
-    process.emitWarning(
+    warn(
       `${file}: skipped ${formatList(skipped)}, which ${table.name} does not declare.`,
-      { code: "QUORATE_SKIPPED_COLUMN" },
+      "QUORATE_SKIPPED_COLUMN",
     );
   return indexes;
 };
@@ -84,3 +84,6 @@ const formatList = (headers: readonly string[]): string => {
   const more = headers.length - MAX_LISTED_HEADERS;
   return headers.slice(0, MAX_LISTED_HEADERS).join(", ") + (more > 0 ? ` and ${more} more` : "");
 };
+
+const warn = (message: string, code: string): void =>
+  process.emitWarning(escapeControlCharacters(message), { code });

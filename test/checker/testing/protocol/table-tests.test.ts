@@ -12,6 +12,7 @@ import { mutate } from "../../../../impl/kit/protocol.ts";
 import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos/cas-paxos.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos/cas-paxos.mutants.ts";
 import { register } from "../../../impl/kit/register.ts";
+import { HOSTILE, UNESCAPED } from "../../../support/hostile-text.ts";
 
 const put = { type: "put", key: "k", value: "x" };
 const one = {
@@ -139,4 +140,13 @@ test("a mutant does not count as found if its processes cannot start", async () 
   };
   const tests = buildTableTests({ ...table, ...more } as unknown as AnyTable, false);
   await expect(tests.at(-1)?.run()).rejects.toThrow('must export `mutants` with "early"');
+});
+
+test("the title and the error of a row have no control characters", async () => {
+  const findViolation = () => HOSTILE;
+  const changes = { explored: { [HOSTILE]: one }, toured: {}, findViolation };
+  const [{ name, run }] = buildTableTests({ ...table, ...changes } as unknown as AnyTable, false);
+  const text = `${name}\n${await run().catch((error) => error.stack)}`;
+  expect(text).toMatch(/\[2J.*\n.*\[2J/s);
+  expect(text).not.toMatch(UNESCAPED);
 });

@@ -8,6 +8,7 @@ import {
   raft,
   start,
 } from "../../../../impl/entries/commit-coordinator.ts";
+import { HOSTILE, UNESCAPED } from "../../../support/hostile-text.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 
@@ -194,4 +195,15 @@ test("recovery aborts a forgotten transaction only if it is still prepared", asy
   const abort = vi.spyOn(warehouse, "abort");
   await stores.recover();
   expect(abort.mock.calls).toEqual([["quorate-2"]]);
+});
+
+test("without a logger, the error of a resource manager is escaped on stderr", async () => {
+  const { node, warehouse } = await openWarehouse();
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  warehouse.commit = () => Promise.reject(new Error(HOSTILE));
+  await coordinated(node, { warehouse }).transaction({ warehouse: "lamp" }, { patienceMs: 60_000 });
+  const text = write.mock.calls.map(([chunk]) => chunk).join("");
+  expect(text).toContain("[2J");
+  expect(text).not.toMatch(UNESCAPED);
 });
