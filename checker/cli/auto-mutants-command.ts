@@ -1,6 +1,7 @@
 // `quorate mutants --auto`: generates the mutants of each spec, and lists those that survive.
 
 import { fileURLToPath } from "node:url";
+import { print, printToStderr } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Site } from "../mutation/instrument.ts";
 import { formatSourcePath, InstrumentingLoader } from "../mutation/instrumenting-loader.ts";
@@ -11,10 +12,10 @@ import {
   planMutants,
   runMutant,
 } from "../mutation/run-mutants.ts";
-import { chooseColors } from "../report/colors.ts";
 import { formatAutoMutant, formatAutoSummary } from "../report/mutant-text.ts";
 import { joinReport } from "../report/text-layout.ts";
 import { toSearchOptions } from "./check-flags.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { MutantsFlags, SourceRange } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
 import { createStatusLine, type StatusLine } from "./status-line.ts";
@@ -51,7 +52,7 @@ export const autoMutantsCommand = async (
   const status = createStatusLine(process.stderr);
   const { signal, release } = listenForInterrupt((line) => {
     status.clear();
-    process.stderr.write(`${line}\n`);
+    printToStderr(`${line}\n`);
   });
   const summaries: AutoMutantSummary[] = [];
   try {
@@ -115,10 +116,10 @@ const mutateSpec = async (
 ): Promise<AutoMutantSummary> => {
   const { flags, unselected, loader, signal, status } = context;
   const colors = chooseColors(process.stdout, process.env);
-  const print = (json: object, lines: readonly string[]) => {
+  const printEntry = (json: object, lines: readonly string[]) => {
     status.clear();
     for (const line of flags.json ? [JSON.stringify(json)] : lines)
-      process.stdout.write(`${joinReport([line], colors)}\n`);
+      print(`${joinReport([line])}\n`);
   };
 
   const options = { states: DEFAULT_MAX_STATES, ...toSearchOptions(flags), signal };
@@ -159,7 +160,7 @@ const mutateSpec = async (
       replacement,
       ...outcome,
     };
-    print(result, formatAutoMutant(result, colors));
+    printEntry(result, formatAutoMutant(result, colors));
   }
 
   const summary: AutoMutantSummary = {
@@ -175,6 +176,6 @@ const mutateSpec = async (
     leftOut: plan.leftOut,
     simulated: plan.simulated.map(({ instance }) => instance.target),
   };
-  print(summary, formatAutoSummary(summary));
+  printEntry(summary, formatAutoSummary(summary));
   return summary;
 };

@@ -1,6 +1,7 @@
 // Implements `--reporter`: sends the results of `quorate check` to a CI service.
 import { appendFileSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
+import { print, printToStderr, printUnescaped } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { readVersion } from "../loader/version.ts";
 import type { CiFinding, FileLocation } from "../report/ci/findings.ts";
@@ -141,14 +142,12 @@ export class CiReporter {
     const findings = this.#reported.flatMap((entry) => entry.findings);
     if (this.#annotates) {
       const stream = json || isDocumentReporter(reporter) ? process.stderr : process.stdout;
-      for (const line of formatGithubAnnotations(findings)) stream.write(`${line}\n`);
+      for (const line of formatGithubAnnotations(findings)) printUnescaped(`${line}\n`, stream);
     }
     if (this.#summaryFile !== undefined) this.#writeSummary(this.#summaryFile, findings);
-    if (reporter === "junit") process.stdout.write(formatJunitReport(this.#reported));
+    if (reporter === "junit") print(formatJunitReport(this.#reported));
     if (reporter === "sarif")
-      process.stdout.write(
-        formatSarifReport(findings, readVersion(), createLineMeasurer(this.#root)),
-      );
+      print(formatSarifReport(findings, readVersion(), createLineMeasurer(this.#root)));
   }
 
   /** Appends, because the steps of a job share the file. A failed write does not fail the check. */
@@ -157,7 +156,7 @@ export class CiReporter {
     try {
       appendFileSync(file, formatJobSummary(this.#reported, warnings));
     } catch (error) {
-      process.stderr.write(
+      printToStderr(
         `cannot write the GitHub job summary: ${error instanceof Error ? error.message : String(error)}\n`,
       );
     }

@@ -1,6 +1,7 @@
 // `quorate conform`: checks the event log of a real program against a spec. `--simulate` is in
 // conform-simulate.ts.
 
+import { print } from "../../impl/cli/output.ts";
 import { catalogue } from "../../specs/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { checkEtcdFile, type RaftDisk } from "../conform/logs/etcd-raft.ts";
@@ -11,11 +12,11 @@ import { combineFiles, splitByNode } from "../conform/logs/node-logs.ts";
 import { LineParser, readLog } from "../conform/logs/read-log.ts";
 import { followSplitLogs } from "../conform/logs/split-logs.ts";
 import type { NamedInstance } from "../follow/instantiate.ts";
-import { chooseColors } from "../report/colors.ts";
 import type { ConformanceContext } from "../report/context.ts";
 import { createReportContext } from "../report/context.ts";
 import { formatLogResult, type IgnoredInput } from "../report/log-text.ts";
 import { joinReport } from "../report/text-layout.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { ConformFlags } from "./flags.ts";
 import { findFollowedTarget } from "./targets/followed-target.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
@@ -118,7 +119,7 @@ const printResult = (
   const lines = json
     ? [JSON.stringify(result)]
     : formatLogResult(instance, result, context, options);
-  process.stdout.write(`${joinReport(lines, context.colors)}\n`);
+  print(`${joinReport(lines)}\n`);
   if (html !== undefined) {
     const facts = result.at ? `${result.at.file}, line ${result.at.line}` : "";
     saveDivergencePage(html, instance.target, result.divergence, context, { facts });

@@ -1,12 +1,14 @@
 // `quorate conform --simulate`: compares an implementation with its spec in random runs.
+
+import { print, printToStderr } from "../../impl/cli/output.ts";
 import { tuneForPlans } from "../../impl/cli/v8-flags.ts";
-import { chooseColors } from "../report/colors.ts";
 import { createReportContext, EMPTY_CONFORMANCE_CONTEXT } from "../report/context.ts";
 import { formatFailedRun, formatPlanResult } from "../report/plan-text.ts";
 import { formatCount, joinReport } from "../report/text-layout.ts";
 import type { PlanProgress } from "../testing/protocol/plan-options.ts";
 import { buildSetup, getMaxRuns } from "../testing/protocol/plan-runner.ts";
 import { runPlanWith } from "../testing/protocol/run-plan.ts";
+import { chooseColors } from "./choose-colors.ts";
 import { buildChain } from "./conformance-chains.ts";
 import { loadChain } from "./conformance-plans.ts";
 import { choosePlanTarget, findPlan } from "./find-plan.ts";
@@ -30,7 +32,7 @@ export const simulateConformance = async (
   const status = createStatusLine(process.stderr);
   const { signal, release } = listenForInterrupt((line) => {
     status.clear();
-    process.stderr.write(`${line}\n`);
+    printToStderr(`${line}\n`);
   });
   const options = { ...flags, ...(time !== undefined && { seconds: time }) };
   const maxRuns = getMaxRuns(plan, options);
@@ -39,7 +41,7 @@ export const simulateConformance = async (
     if (failed === undefined)
       return status.show(() => `${plan.name}: run ${runs}${total}, ${formatCount(steps, "step")}`);
     status.clear();
-    process.stderr.write(
+    printToStderr(
       `${plan.name}: run ${runs} diverges at step ${failed.size.steps}. Shrinking it; to see all of it, use --replay ${failed.replay}\n`,
     );
   };
@@ -67,7 +69,7 @@ export const simulateConformance = async (
   const command =
     failed && `quorate conform ${quoteForShell(target)} --simulate --replay ${failed.replay}`;
   const lines = json ? [JSON.stringify(result)] : formatPlanResult(result, context, command);
-  process.stdout.write(`${joinReport(lines, colors)}\n`);
+  print(`${joinReport(lines)}\n`);
   if (html !== undefined) {
     const facts = failed ? formatFailedRun(failed) : "";
     saveDivergencePage(html, plan.name, failed?.divergence, context, { facts, command });

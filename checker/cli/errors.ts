@@ -1,9 +1,9 @@
 // Prints errors that end a command.
-import { escapeLines } from "../../specs/language/text/escape-text.ts";
+import { printToStderr } from "../../impl/cli/output.ts";
 
 /** Prints an error to stderr, with its stack trace if requested. Returns the exit status, 2. */
 export const reportError = (error: unknown, stack = false): number => {
-  process.stderr.write(`quorate: ${formatError(error, stack)}\n`);
+  printToStderr(`quorate: ${formatError(error, stack)}\n`);
   return 2;
 };
 
@@ -11,10 +11,7 @@ export const reportError = (error: unknown, stack = false): number => {
  * A `SpecError` explains itself. Any other error is a bug in the spec's code or in Quorate, so the
  * message points to `--stack`.
  */
-export const formatError = (error: unknown, stack: boolean): string =>
-  escapeLines(describeError(error, stack));
-
-const describeError = (error: unknown, stack: boolean): string => {
+export const formatError = (error: unknown, stack: boolean): string => {
   if (!(error instanceof Error)) return String(error);
   if (stack) return [error.stack ?? error.message, ...formatCauses(error)].join("\n");
   return error.name === "SpecError"

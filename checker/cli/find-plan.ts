@@ -1,4 +1,6 @@
 // Loads the plan that the target of `quorate conform --simulate` names.
+
+import { printToStderr } from "../../impl/cli/output.ts";
 import type { ConformancePlan } from "../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -11,7 +13,7 @@ import { parseTarget } from "./targets/parse-target.ts";
 export const choosePlanTarget = (text: string, cwd: string): string => {
   const chosen = parseTarget(text, cwd).kind === "protocol" && chooseImplementation(text);
   if (!chosen || chosen === text) return text;
-  process.stderr.write(
+  printToStderr(
     `note: ${text} selects the built-in implementation ${chosen}, which follows the spec ${FOLLOWED_SPECS.get(chosen)}.\n`,
   );
   return chosen;

@@ -1,8 +1,9 @@
 // `quorate history`: checks recorded client operations against consistency models.
 
-import { chooseColors } from "../report/colors.ts";
+import { print, printToStderr } from "../../impl/cli/output.ts";
 import { formatHistoryResult } from "../report/history-text.ts";
 import { joinReport } from "../report/text-layout.ts";
+import { chooseColors } from "./choose-colors.ts";
 import { formatError, reportError } from "./errors.ts";
 import type { HistoryFlags } from "./flags.ts";
 import { checkFile } from "./history/check-file.ts";
@@ -19,12 +20,12 @@ export const historyCommand = async (
   for (const file of files) {
     try {
       const check = needsChildProcess(file) ? checkInChildProcess : checkFile;
-      const result = await check(file, flags, (line) => process.stderr.write(`${line}\n`));
+      const result = await check(file, flags, (line) => printToStderr(`${line}\n`));
       const colors = chooseColors(process.stdout, process.env);
       const lines = flags.json
         ? [JSON.stringify({ file, ...result })]
         : formatHistoryResult(result, file, colors);
-      process.stdout.write(`${joinReport(lines, colors)}\n`);
+      print(`${joinReport(lines)}\n`);
       statuses.push(EXIT_STATUS[result.verdict]);
     } catch (error) {
       const message = formatError(error, flags.stack === true);

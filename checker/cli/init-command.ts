@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, posix, resolve } from "node:path";
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
+import { print } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { generateAppScenario } from "./init/app-starter.ts";
 import { findCoreProtocol } from "./init/core-protocols.ts";
@@ -36,14 +37,14 @@ const writeNewFiles = (cwd: string, files: Files): void => {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     }
-    process.stdout.write(`${exists ? "kept   " : "written"}  ${toPortablePath(cwd, path)}\n`);
+    print(`${exists ? "kept   " : "written"}  ${toPortablePath(cwd, path)}\n`);
   }
 };
 
 const printNextStep = (step: string): void => {
-  process.stdout.write(`\nmanual: ${getManualPath("README.md")}\n`);
-  process.stdout.write(`for coding agents: ${getManualPath("how-to/coding-agents.md")}\n`);
-  process.stdout.write(`\nnext: ${step}\n`);
+  print(`\nmanual: ${getManualPath("README.md")}\n`);
+  print(`for coding agents: ${getManualPath("how-to/coding-agents.md")}\n`);
+  print(`\nnext: ${step}\n`);
 };
 
 const generateBuildSettings = (setup: ProjectSetup): Files =>
@@ -63,10 +64,10 @@ const copyImplementation = (
     ...generateImplementation(root, name, setup),
     ...generateBuildSettings(setup),
   });
-  for (const step of listImplementationSteps(root, setup)) process.stdout.write(`\n${step}\n`);
+  for (const step of listImplementationSteps(root, setup)) print(`\n${step}\n`);
   const command = `${setup.manager.run} quorate conform ./${root}/plan.ts --simulate`;
   printNextStep(command);
-  process.stdout.write(`then, since some bugs need five nodes: ${command} --nodes 5\n`);
+  print(`then, since some bugs need five nodes: ${command} --nodes 5\n`);
 };
 
 export const initCommand = async (
@@ -95,7 +96,7 @@ export const initCommand = async (
   if (app !== undefined) {
     const file = `${folder}/app.scenario.ts`;
     writeNewFiles(cwd, { [file]: generateAppScenario(cwd, app) });
-    for (const step of listAppSteps(folder, setup)) process.stdout.write(`\n${step}\n`);
+    for (const step of listAppSteps(folder, setup)) print(`\n${step}\n`);
     printNextStep(`fill in its three numbered places, and run ${run} quorate check ./${file}`);
     return 0;
   }
@@ -105,9 +106,9 @@ export const initCommand = async (
     [getWorkflowPath(setup)]: generateWorkflow(folder, setup),
     ...generateBuildSettings(setup),
   });
-  for (const step of listRemainingSteps(folder, setup)) process.stdout.write(`\n${step}\n`);
+  for (const step of listRemainingSteps(folder, setup)) print(`\n${step}\n`);
   if (from !== undefined)
-    process.stdout.write(
+    print(
       "\nThe instances record their state counts under `expect`. Delete the counts when you change the spec.\n",
     );
   printNextStep(`${run} quorate check ./${folder}`);

@@ -1,4 +1,6 @@
 // Handles Ctrl-C for commands that work through a list of targets.
+
+import { printToStderr } from "../../impl/cli/output.ts";
 import { yieldToEventLoop } from "../platform/runtime.ts";
 import { createStatusLine, type StatusLine } from "./status-line.ts";
 
@@ -76,7 +78,7 @@ export const runUntilInterrupted = async (
   const status = createStatusLine(process.stderr);
   const log = (line: string) => {
     status.clear();
-    process.stderr.write(`${line}\n`);
+    printToStderr(`${line}\n`);
   };
   const { signal, release } = listenForInterrupt(log);
   const started = await runAll({ signal, status });

@@ -2,10 +2,10 @@
 // them.
 
 import { dirname } from "node:path";
+import { print } from "../../impl/cli/output.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { findTopicSpec, findTopics, topics } from "../../specs/topics.ts";
 import { isScenario } from "../model/definition/scenario.ts";
-import { chooseColors } from "../report/colors.ts";
 import {
   formatOverview,
   formatProtocolJson,
@@ -15,6 +15,7 @@ import {
 import { joinReport } from "../report/text-layout.ts";
 import type { Json, PropertyKind } from "../result.ts";
 import { readSimplifications } from "./catalogue-sources.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { ListFlags } from "./flags.ts";
 import { listImplementations } from "./implementations.ts";
 import {
@@ -49,7 +50,7 @@ export const listCommand = async (
     : isCatalogue
       ? [...formatOverview(protocols, colors), CATALOGUE_FOOTER]
       : formatProtocols(protocols, colors);
-  process.stdout.write(joinReport([...lines, ""], colors));
+  print(joinReport([...lines, ""]));
   return 0;
 };
 

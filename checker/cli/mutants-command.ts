@@ -1,9 +1,9 @@
 // `quorate mutants`: checks the declared mutants of the targets.
 
+import { print } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { checkTrustingCatalogue } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
-import { chooseColors } from "../report/colors.ts";
 import {
   formatMutantResult,
   formatMutantSummary,
@@ -15,6 +15,7 @@ import { formatProgress } from "../report/progress-text.ts";
 import { joinReport } from "../report/text-layout.ts";
 import type { Result } from "../result.ts";
 import { toSearchOptions } from "./check-flags.ts";
+import { chooseColors } from "./choose-colors.ts";
 import { withDefaultWorkers } from "./default-workers.ts";
 import type { MutantsFlags } from "./flags.ts";
 import { runEachTarget } from "./interrupt.ts";
@@ -44,7 +45,7 @@ export const mutantsCommand = async (
     throw error;
   });
   if (mutants.length === 0 && flags.ifPresent) {
-    if (!flags.json) process.stdout.write("there are no mutants to check\n");
+    if (!flags.json) print("there are no mutants to check\n");
     return 0;
   }
   if (mutants.length === 0)
@@ -71,13 +72,13 @@ export const mutantsCommand = async (
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();
-    process.stdout.write(
-      `${flags.json ? JSON.stringify(result) : joinReport(formatMutantResult(result, columns, colors), colors)}\n`,
+    print(
+      `${flags.json ? JSON.stringify(result) : joinReport(formatMutantResult(result, columns, colors))}\n`,
     );
     statuses.push(getMutantStatus(result));
     if (statuses.at(-1) === "error") typeErrors.printForInstance(mutant);
   });
-  if (!flags.json) process.stdout.write(`${formatMutantSummary(statuses, mutants.length)}\n`);
+  if (!flags.json) print(`${formatMutantSummary(statuses, mutants.length)}\n`);
   return getExitStatus(statuses, interrupted);
 };
 

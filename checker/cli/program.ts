@@ -1,6 +1,7 @@
 // Builds the `quorate` argument parser from the checker's commands and those of the services
 // (service-commands.ts), and runs the selected command.
 import { Command, CommanderError } from "commander";
+import { printToStderr } from "../../impl/cli/output.ts";
 import { redactSecrets } from "../../impl/runtime/redact.ts";
 import { readVersion } from "../loader/version.ts";
 import { addCommand } from "./add-command.ts";
@@ -48,7 +49,7 @@ export const createProgram = async (
     .description("Find races and design bugs by model checking, and run verified protocols.")
     .version(readVersion())
     .showHelpAfterError("(see --help)")
-    .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
+    .configureOutput({ outputError: (text) => printToStderr(redactSecrets(text)) })
     .addHelpText("beforeAll", ({ command }) => rejectUnknownCommand(command))
     .addHelpText("after", HELP_FOOTER)
     .exitOverride();

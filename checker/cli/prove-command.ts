@@ -1,13 +1,14 @@
 // `quorate prove`: proves the properties of each target for every size.
+
+import { print } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { getCheckedInstance } from "../check/check.ts";
 import type { ProofResult, ProveOptions } from "../prove/proof-result.ts";
 import { formatProof } from "../prove/proof-text.ts";
 import { prove } from "../prove/prove.ts";
-import { chooseColors } from "../report/colors.ts";
 import { formatResult } from "../report/result-text.ts";
-import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { Result } from "../result.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { ProveFlags } from "./flags.ts";
 import { runEachTarget } from "./interrupt.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
@@ -57,18 +58,16 @@ export const proveCommand = async (
   const instances = await findProofTargets(targets, flags, cwd);
   const { interrupted } = await runEachTarget(instances, async (instance, { signal, status }) => {
     const onProgress: ProveOptions["onProgress"] = ({ activity, queries, seconds }) =>
-      status.show((columns) =>
-        escapeControlCharacters(
-          `${instance.target}: ${activity}, ${queries} queries, ${Math.round(seconds)} s`,
-        ).slice(0, columns - 1),
+      status.show(
+        () => `${instance.target}: ${activity}, ${queries} queries, ${Math.round(seconds)} s`,
       );
     const result = await prove(instance, { ...toProveOptions(flags), signal, onProgress });
     status.clear();
-    if (!flags.json && verdicts.length > 0) process.stdout.write("\n");
+    if (!flags.json && verdicts.length > 0) print("\n");
     const text = flags.json
       ? JSON.stringify(result)
       : formatProof(result, colors, (check) => formatCheck(check, instance, cwd));
-    process.stdout.write(`${text}\n`);
+    print(`${text}\n`);
     verdicts.push(result.verdict);
   });
   if (verdicts.includes("error")) return 2;

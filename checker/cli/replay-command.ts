@@ -1,13 +1,15 @@
 // `quorate replay`: repeats a saved trace, reports whether the spec still allows it, and can export
 // it as a test, a page or another format.
+
+import { print, printToStderr } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
-import { chooseColors } from "../report/colors.ts";
 import { createReportContext } from "../report/context.ts";
 import { formatReplayResult } from "../report/replay-text.ts";
 import { validateHiddenVariables } from "../report/shown-state.ts";
 import { escapeControlCharacters, joinReport } from "../report/text-layout.ts";
 import { refreshDerivedValues } from "../trace/derived-values.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { ReplayFlags } from "./flags.ts";
 import { quoteForShell } from "./paths.ts";
 import { createTargetSources } from "./targets/target-sources.ts";
@@ -43,15 +45,13 @@ export const replayCommand = async (
       ),
     );
   const isDocument = emitTest !== undefined || format !== "text";
-  if (!isDocument) process.stdout.write(`${joinReport(lines, context.colors)}\n`);
+  if (!isDocument) print(`${joinReport(lines)}\n`);
   else {
     const isBrief = result.confirmed && result.note === undefined;
-    process.stderr.write(`${joinReport(isBrief ? lines.slice(-1) : lines, context.colors)}\n`);
+    printToStderr(`${joinReport(isBrief ? lines.slice(-1) : lines)}\n`);
   }
   if (result.confirmed && emitTest !== undefined)
-    process.stdout.write(
-      await generateTest(trace, instance, emitTest === true ? "auto" : emitTest, cwd),
-    );
+    print(await generateTest(trace, instance, emitTest === true ? "auto" : emitTest, cwd));
   else if (result.confirmed && format !== "text") printTrace(format, trace, instance);
   const operands = (target === undefined ? [file] : [file, target]).map(quoteForShell);
   if (html !== undefined)

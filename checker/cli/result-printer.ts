@@ -2,12 +2,11 @@
 
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { escapeLines } from "../../specs/language/text/escape-text.ts";
+import { print, printToStderr } from "../../impl/cli/output.ts";
 import { isScenario } from "../model/definition/scenario.ts";
 import { CatalogueOverview } from "../report/catalogue-overview.ts";
 import { hasSiblingIn } from "../report/caveat-text.ts";
 import { collectFindings } from "../report/ci/findings.ts";
-import { chooseColors } from "../report/colors.ts";
 import { formatResultJson } from "../report/json-output.ts";
 import {
   formatSummaryLine,
@@ -19,6 +18,7 @@ import { QuickOverview } from "../report/quick-overview.ts";
 import { formatBriefResult, formatExplainedTrace, formatResult } from "../report/result-text.ts";
 import { escapeControlCharacters, joinReport } from "../report/text-layout.ts";
 import type { Result, Trace } from "../result.ts";
+import { chooseColors } from "./choose-colors.ts";
 import type { CiReporter } from "./ci-reporter.ts";
 import { type CheckFlags, isDocumentReporter } from "./flags.ts";
 import { quoteForShell } from "./paths.ts";
@@ -118,15 +118,14 @@ export class ResultPrinter {
   /** Also saves the result's traces, because the text names their files. */
   print(result: Result, instance: AnyInstance): PrintedResult {
     const { overview } = this.#listing;
-    if (this.#flags.stack && "stack" in result)
-      process.stderr.write(`${escapeLines(String(result.stack))}\n`);
+    if (this.#flags.stack && "stack" in result) printToStderr(`${result.stack}\n`);
     const saved = saveTraces(listTraces(result), this.#run.cwd);
     let text = "";
     if (overview === undefined || isUnexpected(result)) {
       text = this.#format({ result, instance, saved });
-      this.out.write(`${text}\n${this.separator}`);
+      print(`${text}\n${this.separator}`, this.out);
     }
-    if (overview !== undefined) this.out.write(overview.add(result, isScenario(instance)));
+    if (overview !== undefined) print(overview.add(result, isScenario(instance)), this.out);
     return { result, instance, saved, text };
   }
 
@@ -139,9 +138,7 @@ export class ResultPrinter {
       hidden: this.#flags.hide ?? [],
     };
     const heading = `${escapeControlCharacters(instance.target)}: found this run. The check goes on, and Ctrl-C ends it`;
-    process.stderr.write(
-      `${joinReport([heading, ...formatExplainedTrace(run, context)], context.colors)}\n`,
-    );
+    printToStderr(`${joinReport([heading, ...formatExplainedTrace(run, context)])}\n`);
   }
 
   addToCiReport(printed: PrintedResult): void {
@@ -162,13 +159,13 @@ export class ResultPrinter {
     const { overview } = this.#listing;
     if (overview === undefined) return;
     const hasSkippedAudits = !interrupted && results.some(({ auditsSkipped }) => auditsSkipped);
-    this.out.write(`${hasSkippedAudits ? SKIPPED_AUDITS_NOTE : ""}${overview.flush()}`);
+    print(`${hasSkippedAudits ? SKIPPED_AUDITS_NOTE : ""}${overview.flush()}`, this.out);
   }
 
   printSummary(summaries: readonly ResultSummary[]): void {
     const { total } = this.#listing;
     const { json, quick } = this.#flags;
-    if (!json && !quick && total > 1) this.out.write(`${formatSummaryLine(summaries, total)}\n`);
+    if (!json && !quick && total > 1) print(`${formatSummaryLine(summaries, total)}\n`, this.out);
   }
 
   #format(checked: SavedResult): string {
@@ -176,10 +173,10 @@ export class ResultPrinter {
     if (this.#flags.json) return formatResultJson(result, saved.files, result.warnings);
     const context = this.#createContext(checked);
     const isBrief = this.#omitsExpectedTraces() && isAsExpected(result);
-    if (!isBrief) return joinReport(formatResult(result, context), context.colors);
+    if (!isBrief) return joinReport(formatResult(result, context));
     const hasTargets = this.#listing.targets.length > 0;
     const argument = hasTargets ? formatFileArgument(instance, this.#run.cwd) : result.target;
-    return joinReport(formatBriefResult(result, context, argument), context.colors);
+    return joinReport(formatBriefResult(result, context, argument));
   }
 
   /** The trace of an expected violation is printed only if its spec or mutant was asked for. */

@@ -4,6 +4,7 @@
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 
 /** The main thread counts as stalled after this long without a sign of life. */
 const STALL_MS = 1200;
@@ -108,7 +109,7 @@ export const watchForStalls = async (times: LogTimes): Promise<StallWatcher> => 
   const timer = setInterval(beat, POLL_MS).unref();
   return {
     report: (activity, target) => {
-      worker.postMessage(`${activity}\t${target}`);
+      worker.postMessage([activity, target].map(escapeControlCharacters).join("\t"));
       beat();
     },
     release: async () => {

@@ -1,5 +1,7 @@
 // Shows the progress of a long command.
 import { clearLine, cursorTo } from "node:readline";
+import { print } from "../../impl/cli/output.ts";
+import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 import { realClock } from "../platform/runtime.ts";
 
 /**
@@ -33,14 +35,16 @@ export const createStatusLine = (
       if (!stream.isTTY) {
         if (now - lastWriteMs < (hasLogged ? LOG_INTERVAL_MS : firstLogMs)) return;
         hasLogged = true;
-        stream.write(`${text(LOG_COLUMNS)}\n`);
+        print(`${escapeControlCharacters(text(LOG_COLUMNS))}\n`, stream);
         lastWriteMs = now;
         return;
       }
       if (isVisible && now - lastWriteMs < REFRESH_MS) return;
       wipe();
       // A terminal that does not know its width reports 0.
-      stream.write(text(stream.columns || 80));
+      const columns = stream.columns || 80;
+      // Escapes make the text longer, and a line that wraps could not be wiped.
+      print(escapeControlCharacters(text(columns)).slice(0, columns - 1), stream);
       [isVisible, lastWriteMs] = [true, now];
     },
     clear: () => {

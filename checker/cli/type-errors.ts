@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, parse, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { printToStderr } from "../../impl/cli/output.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import { findNodeModules, PackageReader } from "../loader/project/packages.ts";
 import { type Tsconfig, TsconfigReader } from "../loader/project/tsconfigs.ts";
@@ -67,7 +68,7 @@ export class TypeErrorPrinter {
       const own = diagnostics.filter(({ path }) => path === file);
       const lines = formatDiagnostics(own, relative(this.#cwd, file));
       this.#linesByFile.set(file, lines);
-      if (lines.length > 0) process.stderr.write(`\n${lines.join("\n")}\n`);
+      if (lines.length > 0) printToStderr(`\n${lines.join("\n")}\n`);
     }
     return files.flatMap((file) => this.#linesByFile.get(file)!);
   }

@@ -1,5 +1,6 @@
 // `quorate worker`: runs the jobs of a distributed check (`check --cluster`) until Ctrl-C.
 import { once } from "node:events";
+import { printToStderr } from "../../impl/cli/output.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { startClusterWorker } from "../engines/cluster/cluster-worker.ts";
 import { addPeerAdvice } from "../engines/cluster/peers.ts";
@@ -13,7 +14,7 @@ export const workerCommand = async (
 ): Promise<number> => {
   if (!cluster || !store)
     throw new SpecError("a worker needs --cluster redis://HOST:PORT and --store DIR");
-  const log = (line: string) => void process.stderr.write(`${escapeControlCharacters(line)}\n`);
+  const log = (line: string) => printToStderr(`${escapeControlCharacters(line)}\n`);
   const stop = await startClusterWorker({ redis: cluster, store, memory, log }).catch((error) => {
     throw addPeerAdvice(error);
   });

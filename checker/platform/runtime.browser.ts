@@ -33,8 +33,6 @@ export const getCpuTimeMs: typeof node.getCpuTimeMs = () => realClock.now();
 
 export const cryptoModule: typeof node.cryptoModule = undefined;
 
-export const colorText: typeof node.colorText = (_, text) => text;
-
 /** A browser cannot interrupt synchronous code. A page can only terminate the whole worker. */
 export const runWithTimeout: typeof node.runWithTimeout = (run) => run();
 

@@ -7,7 +7,6 @@ import { url } from "node:inspector";
 import { syncBuiltinESMExports } from "node:module";
 import { performance } from "node:perf_hooks";
 import { scheduler } from "node:timers/promises";
-import { styleText } from "node:util";
 import { Script } from "node:vm";
 
 // A check often runs in a test that has fake timers, which may be installed before this module loads.
@@ -57,10 +56,6 @@ export const cryptoModule: { exports: object; updateImports(): void } | undefine
   exports: crypto,
   updateImports: syncBuiltinESMExports,
 };
-
-/** Always adds the terminal's escape codes, because the checks in `styleText` vary by version. */
-export const colorText = (color: "green" | "red" | "yellow" | "dim", text: string): string =>
-  styleText(color, text, { validateStream: false });
 
 const TASK_KEY = Symbol.for("quorate.watchdog.task");
 /** The global object that the script sees. A test runner may give this module a different one. */

@@ -157,7 +157,7 @@ export const formatProof = (
     "",
     `${color(verdict)} ${target} queries=${queries} seconds=${seconds.toFixed(1)}`,
   ];
-  return joinReport(lines, colors);
+  return joinReport(lines);
 };
 
 /** Formats the result of `prove` as `quorate prove` prints it. */

@@ -1,25 +1,14 @@
 // Helpers for laying out text: labeled rows, indentation, counts and lists.
 import { escapeControlCharacters, escapeLines } from "../../specs/language/text/escape-text.ts";
-import { type Colors, NO_COLORS } from "./colors.ts";
+import type { Colors } from "./colors.ts";
 
 export { escapeControlCharacters };
-
-/** The codes that start and end the styles of `Colors`. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose.
-const COLOR_CODE = /(\u001b\[(?:2|22|3[1239])m)/;
 
 /**
  * Turns the lines of a report into its text. Names, reasons and messages come from a user's spec, so
  * this escapes whatever they could do to a terminal or a CI log.
  */
-export const joinReport = (lines: readonly string[], colors: Colors = NO_COLORS): string => {
-  const text = lines.join("\n");
-  if (colors === NO_COLORS) return escapeLines(text);
-  return text
-    .split(COLOR_CODE)
-    .map((part, index) => (index % 2 === 0 ? escapeLines(part) : part))
-    .join("");
-};
+export const joinReport = (lines: readonly string[]): string => escapeLines(lines.join("\n"));
 
 /** A label and its text. A row without text is omitted. */
 export type Row = readonly [label: string, text: string | undefined];

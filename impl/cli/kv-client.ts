@@ -23,6 +23,7 @@ import {
   type KvWatchFlags,
   PROTOCOLS,
 } from "./kv-options.ts";
+import { print, printToStderr } from "./output.ts";
 import {
   assertUtf8Arguments,
   DEFAULT_CLUSTER,
@@ -32,6 +33,7 @@ import {
   requireFlag,
 } from "./parse-flags.ts";
 import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./request.ts";
+import { printStoredValue } from "./stored-value.ts";
 
 const logProtocols = { raft, "multi-paxos": multiPaxos, zab, "primary-backup": primaryBackup };
 
@@ -57,7 +59,7 @@ const detectProtocol = async (
 type KvClient = ReturnType<typeof connectKv>;
 type Answer = Awaited<ReturnType<KvClient["cas" | "list"]>>;
 /** An exit status and the text to print. Without a text, not even an empty line is printed. */
-type Output = readonly [status: number, text?: string];
+type Output = readonly [status: number, text?: string, printSuccess?: (text: string) => void];
 
 /** Sends a request to any node, which forwards it to the leader, and prints the result. */
 const runKvCommand = async <A extends Answer>(
@@ -88,13 +90,14 @@ const runKvCommand = async <A extends Answer>(
         ? [EXIT_NOT_DONE, `refused: ${answer.why}`]
         : formatAnswer?.(answer);
     if (output === undefined) return EXIT_DONE;
-    const [status, text] = output;
+    const [status, text, printSuccess] = output;
     if (text === undefined && !flags.json) return status;
     return printResult(
       status,
       text ?? "",
       { ...(key !== undefined && { key }), ...toJsonAnswer(answer) },
       flags,
+      printSuccess,
     );
   } catch (error) {
     if (!(error instanceof RequestFailed)) throw error;
@@ -124,7 +127,7 @@ export const kvGet = ([key]: readonly string[], flags: KvFlags): Promise<number>
       const value = "value" in answer ? answer.value : null;
       if (value === null) return [EXIT_NOT_DONE, `there is no key ${JSON.stringify(key)}`];
       return isText(value) || flags.json
-        ? [EXIT_DONE, value]
+        ? [EXIT_DONE, value, printStoredValue]
         : [EXIT_NOT_DONE, "the value is binary; pass --json to print it as base64"];
     },
   );
@@ -178,7 +181,7 @@ export const kvList = ([prefix = ""]: readonly string[], flags: KvListFlags): Pr
     (answer) => {
       if (answer.type !== "keys" || answer.keys.length === 0) return [EXIT_DONE];
       if (answer.more && !flags.json)
-        process.stderr.write("quorate: there are more keys; pass the last one as --after\n");
+        printToStderr("quorate: there are more keys; pass the last one as --after\n");
       return [EXIT_DONE, answer.keys.map(escapeControlCharacters).join("\n")];
     },
   );
@@ -193,7 +196,7 @@ export const kvWatch = ([prefix = ""]: readonly string[], flags: KvWatchFlags): 
     try {
       for await (const change of store.watch({ prefix, from })) {
         const line = json ? JSON.stringify(toJsonChange(change)) : formatChange(change);
-        if (!process.stdout.write(`${line}\n`)) await once(process.stdout, "drain");
+        if (!print(`${line}\n`)) await once(process.stdout, "drain");
         if (++count === most) break;
       }
     } catch (error) {

@@ -4,7 +4,9 @@ import type { QuorumStore } from "../replication/quorum-store/protocol.ts";
 import { store } from "../replication/quorum-store/store.ts";
 import { isBound, isResult } from "../replication/quorum-store/validation.ts";
 import type { GetFlags, PutFlags } from "./node-options.ts";
+import { printToStderr } from "./output.ts";
 import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult, sendRequest } from "./request.ts";
+import { printStoredValue } from "./stored-value.ts";
 
 export const getCommand = async ([key]: readonly string[], flags: GetFlags): Promise<number> => {
   const command: QuorumStore["command"] = {
@@ -26,7 +28,7 @@ export const getCommand = async ([key]: readonly string[], flags: GetFlags): Pro
     )
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
     .otherwise(({ type }) => [EXIT_UNKNOWN, `unexpected answer to a get: ${type}`] as const);
-  return printResult(status, text, { key, ...answer }, flags);
+  return printResult(status, text, { key, ...answer }, flags, printStoredValue);
 };
 
 export const putCommand = async (
@@ -48,7 +50,7 @@ export const putCommand = async (
     !flags.json &&
     process.stderr.isTTY
   )
-    process.stderr.write(
+    printToStderr(
       `quorate: so few nodes are known to have this write that a cas may miss it and erase it; give a cas on this key --r ${answer.minRead}, or leave out --write\n`,
     );
   const [status, text] = match(answer)

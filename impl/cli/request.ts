@@ -1,10 +1,10 @@
 // Shared by the client commands: sends one request, prints the result and defines exit statuses.
-import { escapeLines } from "../../specs/language/text/escape-text.ts";
 import type { Core, Protocol } from "../runtime/core.ts";
 import type { Address } from "../runtime/tcp/address.ts";
 import { connect } from "../runtime/tcp/client.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import type { AskFlags } from "./node-options.ts";
+import { print, printToStderr } from "./output.ts";
 import {
   assertUtf8Arguments,
   DEFAULT_CLUSTER,
@@ -68,18 +68,17 @@ export const EXIT_UNKNOWN = 3;
 
 /**
  * Prints the result of a command, and returns `status`. A success goes to stdout, where scripts can
- * read it, and a failure goes to stderr. With `--json`, both go to stdout. A script needs a stored
- * value exactly, so a success is escaped only in a terminal.
+ * read it, and a failure goes to stderr. With `--json`, both go to stdout.
  */
 export const printResult = (
   status: number,
   text: string,
   answer: object,
   { json }: AskFlags,
+  printSuccess: (text: string) => void = print,
 ): number => {
-  if (json) process.stdout.write(`${JSON.stringify(answer)}\n`);
-  else if (status === EXIT_DONE)
-    process.stdout.write(`${process.stdout.isTTY ? escapeLines(text) : text}\n`);
-  else process.stderr.write(`${suggestClient(text)}quorate: ${escapeLines(text)}\n`);
+  if (json) print(`${JSON.stringify(answer)}\n`);
+  else if (status === EXIT_DONE) printSuccess(`${text}\n`);
+  else printToStderr(`${suggestClient(text)}quorate: ${text}\n`);
   return status;
 };

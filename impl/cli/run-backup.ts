@@ -13,6 +13,7 @@ import { keyValue } from "../storage/key-value/key-value.ts";
 import type { LoadModule } from "./command-table.ts";
 import { kitProtocols, loadStateMachine } from "./kit-protocols.ts";
 import type { BackupFlags, RestoreFlags } from "./node-options.ts";
+import { printToStderr } from "./output.ts";
 import {
   DEFAULT_CLUSTER,
   loadTlsFiles,
@@ -39,7 +40,7 @@ export const runBackup = async ([file]: readonly string[], flags: BackupFlags): 
       return (await findProtocol(name, keyValue)).protocol;
     }),
   );
-  if (result.warning !== undefined) process.stderr.write(`quorate: WARNING: ${result.warning}\n`);
+  if (result.warning !== undefined) printToStderr(`quorate: WARNING: ${result.warning}\n`);
   const text = `wrote ${file}: ${result.protocol}, from node ${result.node}, ${result.bytes} bytes`;
   return printResult(EXIT_DONE, text, result, flags);
 };
@@ -64,7 +65,7 @@ export const runRestore = async (
     const cluster = flags.cluster ?? DEFAULT_CLUSTER;
     const { skip } = flags;
     const result = await restore(protocol, { file: files, id, peers, data, cluster, skip });
-    if (result.warning !== undefined) process.stderr.write(`quorate: WARNING: ${result.warning}\n`);
+    if (result.warning !== undefined) printToStderr(`quorate: WARNING: ${result.warning}\n`);
     const text =
       `restored ${result.entries} entries of ${result.protocol} into ${data}, from the backup of ${result.time} (${result.files.join(", ")}; term ${result.term})\n` +
       `start the node with \`quorate run ${command}\` and the same options, without --initialise`;

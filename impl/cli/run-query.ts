@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { escapeControlCharacters, escapeLines } from "../../specs/language/text/escape-text.ts";
+import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 import { openTables, type QueryAnswer, type QueryPlan } from "../services/queries/open-tables.ts";
 import type { Move } from "../services/queries/plan.ts";
 import { QueryError } from "../services/queries/query-error.ts";
@@ -10,6 +10,7 @@ import type { Step } from "../services/queries/run-plan.ts";
 import type { TablesFile } from "../services/queries/table.ts";
 import { readJsonFile } from "../services/queries/text-file.ts";
 import type { LoadModule } from "./command-table.ts";
+import { print } from "./output.ts";
 import type { QueryFlags } from "./query-options.ts";
 
 /** Aligns cells in columns. `rightAligned` lists the indexes of right-aligned columns. */
@@ -38,7 +39,7 @@ export const queryCommand = async (
   loadModule: LoadModule,
 ): Promise<number> => {
   try {
-    process.stdout.write(escapeLines(await runQuery(sql, flags, loadModule)));
+    print(await runQuery(sql, flags, loadModule));
     return 0;
   } catch (error) {
     throw error instanceof QueryError ? new SpecError(error.message, { cause: error }) : error;

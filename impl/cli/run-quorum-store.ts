@@ -13,6 +13,7 @@ import { store } from "../replication/quorum-store/store.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
 import type { RunStoreFlags } from "./node-options.ts";
+import { printToStderr } from "./output.ts";
 import { DEFAULT_CLUSTER, parseMembers, requireFlag, withFlagErrors } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
 
@@ -80,7 +81,7 @@ const buildConfig = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStor
 
 const warnIfQuorumsDisjoint = ({ nodes, read, write }: QuorumStoreConfig): void => {
   if (read + write > nodes.length) return;
-  process.stderr.write(
+  printToStderr(
     `quorate: with --read ${read} and --write ${write} of ${nodes.length} nodes, the quorums may not overlap, so a get may miss the latest put\n`,
   );
 };

@@ -8,6 +8,7 @@ import type { RunningNode } from "../runtime/server/start-node.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
+import { print, printToStderr } from "./output.ts";
 import { loadTlsFiles } from "./parse-flags.ts";
 import { checkFixedSettings } from "./settings.ts";
 import { tuneForServing } from "./v8-flags.ts";
@@ -70,7 +71,7 @@ export const serve = async <P extends Protocol>(
   // A peer may accept the node before its start has finished, so wait for all these events.
   const announce = (): void => {
     if (isReady && !isEnding && address !== undefined && !awaitsMetrics)
-      process.stdout.write(`${core.name} ${self} is ready at ${address}\n`);
+      print(`${core.name} ${self} is ready at ${address}\n`);
   };
   const readiness = createReadinessTracker(
     // Peers reject a joining node until it is added as a member, so do not wait for them.
@@ -81,7 +82,7 @@ export const serve = async <P extends Protocol>(
         announce();
       },
       refused: (why) =>
-        void process.stderr.write(
+        printToStderr(
           `quorate: ${self} is not ready, because every other node rejects it: ${why}\n`,
         ),
     },
@@ -122,10 +123,10 @@ const startMetrics = async <P extends Protocol>(
   try {
     const { serveMetrics } = await import("../runtime/server/metrics.ts");
     const metrics = await serveMetrics(node, port);
-    process.stderr.write(`quorate: metrics are at http://127.0.0.1:${metrics.port}/metrics\n`);
+    printToStderr(`quorate: metrics are at http://127.0.0.1:${metrics.port}/metrics\n`);
     void node.ended.then(metrics.close);
   } catch (error) {
-    process.stderr.write(
+    printToStderr(
       `quorate: --metrics: ${error instanceof Error ? error.message : String(error)}\n`,
     );
   }

@@ -2,6 +2,7 @@
 import type { NodeStatus, SessionStatus } from "../runtime/status.ts";
 import { requestStatus } from "../runtime/tcp/request-status.ts";
 import type { StatusFlags } from "./node-options.ts";
+import { print, printToStderr } from "./output.ts";
 import { loadTlsFiles, parseAddressFlag, requireFlag } from "./parse-flags.ts";
 import { EXIT_DONE, EXIT_UNKNOWN } from "./request.ts";
 
@@ -17,12 +18,11 @@ export const statusCommand = async (_: readonly string[], flags: StatusFlags): P
   const statuses = answers.flatMap((answer) =>
     answer.status === "fulfilled" ? [answer.value] : [],
   );
-  if (json) for (const status of statuses) process.stdout.write(`${JSON.stringify(status)}\n`);
-  else if (statuses.length > 0)
-    process.stdout.write(`${statuses.map(formatStatus).join("\n\n")}\n`);
+  if (json) for (const status of statuses) print(`${JSON.stringify(status)}\n`);
+  else if (statuses.length > 0) print(`${statuses.map(formatStatus).join("\n\n")}\n`);
   for (const answer of answers)
     if (answer.status === "rejected")
-      process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
+      printToStderr(`quorate: ${(answer.reason as Error).message}\n`);
   return statuses.length === answers.length ? EXIT_DONE : EXIT_UNKNOWN;
 };
 

@@ -3,9 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { chooseColors } from "../../checker/cli/choose-colors.ts";
 import type { AutoMutantResult, AutoMutantSummary } from "../../checker/mutation/results.ts";
-import { chooseColors } from "../../checker/report/colors.ts";
 import { formatAutoMutant, formatAutoSummary } from "../../checker/report/mutant-text.ts";
+import { print } from "../../impl/cli/output.ts";
 import { DEFAULT_SETTINGS, type KillRate, SETTINGS } from "../docs/kill-rates.ts";
 import { TOP } from "../docs/pages.ts";
 
@@ -26,7 +27,7 @@ export const measureKillRate = async (protocol: string): Promise<Omit<KillRate, 
   for await (const line of createInterface({ input: child.stdout })) {
     const result: AutoMutantResult | AutoMutantSummary = JSON.parse(line);
     if (result.type === "summary") summary = result;
-    else for (const text of formatAutoMutant(result, colors)) console.log(text);
+    else for (const text of formatAutoMutant(result, colors)) print(`${text}\n`);
   }
   const [status] = await closed;
   if (!summary || !RESULT_STATUSES.includes(status))

@@ -1,6 +1,7 @@
 // The places where targets are looked up: the built-in catalogue and the file system. Tests and
 // `mutants --auto` substitute their own.
 import { relative } from "node:path";
+import { printToStderr } from "../../../impl/cli/output.ts";
 import { SpecFinder } from "./discovery/spec-finder.ts";
 import type { ModuleExports } from "./module-exports.ts";
 
@@ -38,7 +39,7 @@ export const createTargetSources = (cwd: string): TargetSources => {
   return {
     cwd,
     finder,
-    notify: (message) => process.stderr.write(`${message}\n`),
+    notify: (message) => printToStderr(`${message}\n`),
     catalogue: async () => (await import("../../../specs/index.ts")).catalogue,
     load: (path) => {
       if (!loaded.has(path)) loaded.set(path, loadExports(path, cwd));
@@ -66,7 +67,7 @@ const announceProjectFiles = async (
   const files = (await import("./spec-files.ts")).findProjectSpecFiles(cwd, finder);
   const names = files.map((file) => relative(cwd, file)).join(", ");
   if (files.length > 0)
-    process.stderr.write(
+    printToStderr(
       `using this project's specs: ${names}\nFor the specs that come with Quorate, use the target "catalogue".\n`,
     );
   return files;

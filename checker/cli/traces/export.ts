@@ -1,6 +1,7 @@
 // Implements `--format` and `--html`: prints a trace for another tool, or writes an HTML page.
 import { accessSync, constants, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { print, printToStderr } from "../../../impl/cli/output.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Divergence } from "../../conform/divergence.ts";
 import type { ConformanceContext } from "../../report/context.ts";
@@ -17,10 +18,10 @@ import type { AnyInstance } from "../targets/module-exports.ts";
 export const printTrace = (format: TraceFormat, trace: Trace, instance: AnyInstance): void => {
   const text = exportTrace(format, trace, instance);
   if (format === "mermaid" && text.length > MAX_MERMAID_LENGTH)
-    process.stderr.write(
+    printToStderr(
       `The diagram has ${text.length} characters. Mermaid renders at most ${MAX_MERMAID_LENGTH} unless you raise its maxTextSize. Use --html for traces of any length.\n`,
     );
-  process.stdout.write(text);
+  print(text);
 };
 
 /** Writes a trace as a self-contained HTML page, and prints the file's name to stderr. */
@@ -37,7 +38,7 @@ export const saveTracePage = (
     renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand, hidden),
     cwd,
   );
-  process.stderr.write(`${trace.target}: wrote the trace to ${file}\n`);
+  printToStderr(`${trace.target}: wrote the trace to ${file}\n`);
 };
 
 /** Writes a page for results without a counterexample. The graph library is loaded only here. */
@@ -48,7 +49,7 @@ export const saveResultsPage = async (
 ): Promise<void> => {
   const { renderResultsPage } = await import("../../report/page/results-page.ts");
   writePage(file, renderResultsPage(results, cwd), cwd);
-  process.stderr.write(`wrote the results to ${file}\n`);
+  printToStderr(`wrote the results to ${file}\n`);
 };
 
 /** Writes the page of a divergence. Says so if there is none, and leaves the file alone. */
@@ -60,11 +61,11 @@ export const saveDivergencePage = (
   details: Parameters<typeof renderDivergencePage>[3],
 ): void => {
   if (divergence === undefined) {
-    process.stderr.write(`${title}: there is no divergence to show, so ${file} was not written\n`);
+    printToStderr(`${title}: there is no divergence to show, so ${file} was not written\n`);
     return;
   }
   writePage(file, renderDivergencePage(title, divergence, context, details), process.cwd());
-  process.stderr.write(`${title}: wrote the divergence to ${file}\n`);
+  printToStderr(`${title}: wrote the divergence to ${file}\n`);
 };
 
 /** Creates the folder of a page. Call it before a search, so that a wrong path fails at once. */

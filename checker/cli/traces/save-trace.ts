@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { chooseColors } from "../../report/colors.ts";
 import { createReportContext, type ReportContext } from "../../report/context.ts";
 import type { Trace } from "../../result.ts";
+import { chooseColors } from "../choose-colors.ts";
 import { toPortablePath } from "../paths.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 

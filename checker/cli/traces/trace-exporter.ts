@@ -1,6 +1,7 @@
 // Implements `--html` and `--format` of `quorate check`, which export one trace for all targets:
 // the first counterexample, or else the first stuck run, undecided loop or run to a witness.
 
+import { printToStderr } from "../../../impl/cli/output.ts";
 import type { Result, Trace } from "../../result.ts";
 import type { CheckFlags, FormatName } from "../flags.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
@@ -50,13 +51,13 @@ export class TraceExporter {
     if (this.#hasExported) return;
     const page = hasScenarioPage ? undefined : this.#html;
     if (page !== undefined && this.#instances.length === 0)
-      process.stderr.write(`there is no counterexample to show, so ${page} was not written\n`);
+      printToStderr(`there is no counterexample to show, so ${page} was not written\n`);
     if (page !== undefined && results.length > 0) {
       const checked = results.map((result, i) => ({ result, instance: this.#instances[i] }));
       await saveResultsPage(page, checked, this.#cwd);
     }
     if (this.#format !== "text")
-      process.stderr.write(
+      printToStderr(
         `no property is violated, so there is no trace to print as ${this.#format}. To print a good run, name a witness with --property\n`,
       );
   }

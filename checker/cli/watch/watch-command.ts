@@ -5,6 +5,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { basename, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { printToStderr } from "../../../impl/cli/output.ts";
 import { PackageReader } from "../../loader/project/packages.ts";
 import type { CheckFlags } from "../flags.ts";
 import { classifyTarget, isSpecOrScenarioFile, listNamedFiles } from "../targets/spec-files.ts";
@@ -39,7 +40,7 @@ export const watchCommand = async (
   flags: CheckFlags,
   cwd: string,
 ): Promise<number> => {
-  const log = (line: string) => process.stderr.write(`${line}\n`);
+  const log = (line: string) => printToStderr(`${line}\n`);
   const startProcess = () => fork(CHECK_PROCESS_ENTRY, { stdio: "inherit" });
   /** The changed files whose targets still have to be checked. */
   let pending: ReadonlySet<string> | "everything" = "everything";

@@ -3,6 +3,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { createStatusLine } from "../../../checker/cli/status-line.ts";
+import { HOSTILE } from "../../support/hostile-text.ts";
 
 const createStream = (properties: object) => {
   const source = new PassThrough();
@@ -49,4 +50,10 @@ test("without a terminal, a status line is printed only every 30 seconds", () =>
   ]);
   line.clear();
   expect(written()).toBe("");
+});
+
+test("a status line escapes its text, and still fits on one line", () => {
+  const { stream, written } = createStream({ isTTY: true, columns: 16 });
+  createStatusLine(stream).show(() => HOSTILE);
+  expect(written()).toBe("\u001b[2K\u001b[1G\\u001b[31m\\u001");
 });

@@ -1,10 +1,16 @@
 // Tests the output that depends on the terminal: colors and the progress line.
+
+import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { chooseColors, NO_COLORS } from "../../../checker/report/colors.ts";
+import { chooseColors } from "../../../checker/cli/choose-colors.ts";
+import { NO_COLORS } from "../../../checker/report/colors.ts";
 import { formatProgress } from "../../../checker/report/progress-text.ts";
+import { print } from "../../../impl/cli/output.ts";
 
 test("colors are used only on a terminal, and not with NO_COLOR or TERM=dumb", () => {
-  expect(chooseColors({ isTTY: true }, {}).good("verified")).toBe("\u001b[32mverified\u001b[39m");
+  const terminal = new PassThrough({ encoding: "utf8" });
+  print(chooseColors({ isTTY: true }, {}).good("verified"), terminal);
+  expect(terminal.read()).toBe("\u001b[32mverified\u001b[39m");
   expect(chooseColors({}, { CI: "1", FORCE_COLOR: "1" })).toBe(NO_COLORS);
   expect(chooseColors({ isTTY: true }, { NO_COLOR: "1" })).toBe(NO_COLORS);
   expect(chooseColors({ isTTY: true }, { TERM: "dumb" })).toBe(NO_COLORS);

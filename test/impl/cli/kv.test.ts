@@ -1,5 +1,8 @@
 // Runs `quorate kv` against one real node. The tests share its store, whose version counts all
 // writes.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../../../checker/cli/program.ts";
@@ -9,8 +12,13 @@ import { type StartedNode, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { bytesToText } from "../../../impl/storage/key-value/binary-text.ts";
 import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import { builtCommand } from "../../build.setup.ts";
 import { runCli } from "../../checker/cli/run-cli.ts";
+import { runCliProcess } from "../../checker/cli/spawn-cli.ts";
+import { HOSTILE, UNESCAPED } from "../../support/hostile-text.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+
+const CI_VARIABLES = ["CI", "TF_BUILD", "TEAMCITY_VERSION"];
 
 const config = { election: [5, 10] as [number, number] };
 const store = raft(keyValue);
@@ -89,6 +97,56 @@ test("kv list prints more keys than fit in one page", async () => {
 test("kv list escapes the control characters of a key", async () => {
   await node.run({ calls: [["SET", "odd/\u001b[2J\nx", "1"]] });
   expect(await kv("list", "odd/")).toEqual([0, "odd/\\u001b[2J\\nx\n"]);
+});
+
+test("in CI, kv get refuses to put control characters into a pipe, which may be the log", async () => {
+  await node.run({ calls: [["SET", "odd/value", HOSTILE]] });
+  expect(await runCliProcess(folder, "kv", "get", "odd/value", "--at", at)).toEqual({
+    status: 2,
+    stdout: "",
+    stderr: expect.stringMatching(/control characters.*--json/s),
+  });
+});
+
+test("in CI, kv get gives a pipe the exact lines and tabs of an ordinary value", async () => {
+  const value = "a\tb\r\nŁódź\n";
+  await node.run({ calls: [["SET", "odd/lines", value]] });
+  const { stdout } = await runCliProcess(folder, "kv", "get", "odd/lines", "--at", at);
+  expect(stdout).toBe(`${value}\n`);
+});
+
+test("in CI, kv get writes any value to a file exactly", async () => {
+  await node.run({ calls: [["SET", "odd/value", HOSTILE]] });
+  const file = join(folder, "value.txt");
+  const descriptor = openSync(file, "w");
+  const child = spawn(process.execPath, [builtCommand, "kv", "get", "odd/value", "--at", at], {
+    env: { ...process.env, CI: "1" },
+    stdio: ["ignore", descriptor, "inherit"],
+  });
+  await once(child, "close");
+  closeSync(descriptor);
+  expect(readFileSync(file, "utf8")).toBe(`${HOSTILE}\n`);
+});
+
+test("outside CI, kv get gives a pipe any value exactly, and escapes it for a terminal", async () => {
+  await node.run({ calls: [["SET", "odd/value", HOSTILE]] });
+  const { isTTY } = process.stdout;
+  for (const name of CI_VARIABLES) vi.stubEnv(name, undefined);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    process.stdout.isTTY = isTTY;
+  });
+  process.stdout.isTTY = false;
+  expect(await kv("get", "odd/value")).toEqual([0, `${HOSTILE}\n`]);
+  process.stdout.isTTY = true;
+  expect(await kv("get", "odd/value")).toEqual([0, expect.not.stringMatching(UNESCAPED)]);
+});
+
+test("kv get --json escapes a value so that JSON gives it back exactly", async () => {
+  await node.run({ calls: [["SET", "odd/value", HOSTILE]] });
+  const [, text] = await kv("get", "odd/value", "--json");
+  expect(text).not.toMatch(UNESCAPED);
+  expect(JSON.parse(text).value).toBe(HOSTILE);
 });
 
 test("kv get prints a binary value only with --json, as base64", async () => {
