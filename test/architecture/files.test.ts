@@ -66,10 +66,7 @@ test("no file names the host of a registry", () => {
 
 test("the command prints only through output.ts, which escapes a user's text", () => {
   const printers = sources.filter(
-    (file) =>
-      /^(checker|impl)\/cli\//.test(file) &&
-      !file.startsWith("checker/cli/explore/") &&
-      file !== "impl/cli/output.ts",
+    (file) => /^(checker|impl)\/cli\//.test(file) && file !== "impl/cli/output.ts",
   );
   // An empty write only waits for the earlier ones.
   const directWrite = /(out|err|stream)\)?\.write\((?!"")|\bconsole\.(log|warn|error)\(/;

@@ -1,6 +1,7 @@
 // `quorate explore`: steps through a spec by hand, in the browser (explore-server.ts) or, with
 // `--text`, in the terminal (explore-in-terminal.ts).
 import { spawn } from "node:child_process";
+import { print, printToStderr } from "../../../impl/cli/output.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { buildRoute, type Route } from "../../trace/route.ts";
@@ -21,7 +22,7 @@ const OPENERS: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> 
 export const openBrowser = (address: string): void => {
   const [command, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
   const child = spawn(command, [...args, address], { stdio: "ignore", detached: true });
-  child.on("error", (error) => process.stderr.write(`cannot open a browser: ${error.message}\n`));
+  child.on("error", (error) => printToStderr(`cannot open a browser: ${error.message}\n`));
   child.unref();
 };
 
@@ -44,7 +45,7 @@ export const exploreCommand = async (
     },
   );
   const address = `http://localhost:${getPort(server)}${getInstancePath(instances[0])}${formatRouteQuery(route)}`;
-  process.stdout.write(`Exploring ${instances[0].target} at ${address}\nPress Ctrl-C to stop.\n`);
+  print(`Exploring ${instances[0].target} at ${address}\nPress Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(address);
   await new Promise<void>((done) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => done());

@@ -2,6 +2,7 @@
 // choice.
 
 import { createInterface } from "node:readline";
+import { print } from "../../../impl/cli/output.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { describeDisabledSteps } from "../../report/disabled-steps.ts";
 import { evaluateExpression } from "../../report/page/evaluate.ts";
@@ -33,20 +34,20 @@ export const exploreInTerminal = async (
 ): Promise<number> => {
   const walker = new Walker(buildModel(instance, undefined, false), route.from);
   followRoute(walker, route.run);
-  const print = (...lines: readonly string[]) =>
-    output.write(`${lines.map(escapeControlCharacters).join("\n")}\n`);
+  const printLines = (...lines: readonly string[]) =>
+    print(`${lines.map(escapeControlCharacters).join("\n")}\n`, output);
   const lines = createInterface({ input, terminal: false });
-  const prompt = () => output.write("> ");
-  print(instance.target, HELP, "", ...formatPosition(walker, instance));
+  const prompt = () => print("> ", output);
+  printLines(instance.target, HELP, "", ...formatPosition(walker, instance));
   prompt();
   for await (const line of lines) {
     const command = line.trim();
     if (command === "q") break;
-    print(...handleInput(walker, instance, command));
+    printLines(...handleInput(walker, instance, command));
     prompt();
   }
   lines.close();
-  output.write("\n");
+  print("\n", output);
   return 0;
 };
 
