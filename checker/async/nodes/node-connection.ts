@@ -291,7 +291,7 @@ export class Connection {
     const route = this.#getRoute(to);
     const text = typeof data === "string" ? data : describeValue(data);
     const isStale = this.#isReplaced(side);
-    link?.noteSent(parseText(data), route, { isStale });
+    const sends = link?.noteSent(parseText(data), route, { isStale });
     if (this.isBroken || sender.socket!.readyState !== READY_STATES.OPEN) {
       const write = `${sender.node} writes ${text} into ${this.id}`;
       simulation.addNote(`${write}, which is dead`);
@@ -303,7 +303,7 @@ export class Connection {
       if (!receiver.hasOpened || !socket.takesMessages) return;
       if (to === "server") this.#reach("has carried a message");
       const isLate = this.#isReplaced(to) || socket.readyState !== READY_STATES.OPEN;
-      link?.noteReceived(parseText(data), route, { isStale: isLate });
+      link?.noteReceived(parseText(data), route, sends, { isStale: isLate });
       socket.deliverMessage(data);
     };
     this.#post(to, `${sender.node} → ${receiver.node} on ${this.id}: ${text}`, arrive, true);
