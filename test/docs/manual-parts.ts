@@ -122,7 +122,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Releases",
-    maxWords: 10_819,
+    maxWords: 11_000,
     paths: ["compatibility", "explanation/changelog", "how-to/upgrade"],
   },
 ];
