@@ -41,10 +41,14 @@ export const measureStrength = (
     ),
   };
   const fixedPositions = listFixedPositions(model);
+  // The search stores instants relative to now, so one that looks constant may well move.
+  const instants = listLeaves(model.variables)
+    .filter(({ schema }) => "timeField" in schema)
+    .map(({ path }) => path);
   return {
     ...strength,
     variablesNeverChanged: strength.variablesNeverChanged.filter(
-      (path) => isPublic(path) && !fixedPositions.has(path),
+      (path) => isPublic(path) && !fixedPositions.has(path) && !instants.includes(path),
     ),
   };
 };

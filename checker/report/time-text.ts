@@ -2,6 +2,7 @@
 import type { AnySpec } from "../../specs/language/index.ts";
 import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { isClock } from "../model/definition/fairness.ts";
+import { TIME_CAN_PASS } from "../model/definition/time-property.ts";
 import { INSTANT_ADVICE } from "../model/schema/bounds.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { isSameJson } from "./state-shape.ts";
@@ -70,6 +71,14 @@ export const adviseOnStoppedClock = ({ kind, why }: Trace, spec: AnySpec | undef
   return [
     `the guard of ${clocks[0]} can stop the clock. If it only keeps the search finite, remove it, and ${INSTANT_ADVICE}`,
   ];
+};
+
+/** A request that could let time go on would otherwise make the verdict look wrong. */
+export const adviseOnRequests = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
+  const hasRequest = Object.values(spec?.actions ?? {}).some(({ role }) => role === "request");
+  return property === TIME_CAN_PASS && hasRequest
+    ? ["time must not wait for a request, because a request may never come"]
+    : [];
 };
 
 export const formatLoop = (trace: Trace, spec: AnySpec | undefined): string => {

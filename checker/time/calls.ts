@@ -116,6 +116,10 @@ type BuiltIn = (fn: SpecFunction, self: Untyped, args: Untyped[]) => unknown;
 
 const carry: BuiltIn = (fn, self, args) => fn.apply(self, args);
 
+/** For a function that lists members. A helper that walks any value must find none in a number. */
+const inspect: BuiltIn = (fn, self, [value, ...rest]) =>
+  fn.call(self, value instanceof TimedNumber ? 0 : value, ...rest);
+
 /** For a function that stores its arguments in an object, which may be one that must hold no instant. */
 const carryInto = (getTarget: (self: Untyped, args: Untyped[]) => object): BuiltIn => {
   return (fn, self, args) => {
@@ -208,7 +212,8 @@ const BUILT_INS = new Map<unknown, BuiltIn>([
   ...listFunctions(ARRAY, "sort toSorted", sort),
   ...listFunctions(ARRAY, "includes indexOf lastIndexOf", search),
   ...listFunctions(Array, "isArray of", carry),
-  ...listFunctions(Object, "defineProperty entries freeze fromEntries hasOwn keys values", carry),
+  ...listFunctions(Object, "defineProperty freeze fromEntries", carry),
+  ...listFunctions(Object, "entries hasOwn keys values", inspect),
   ...listFunctions(Object.prototype, "hasOwnProperty", carry),
   ...listFunctions(Math, "ceil floor round trunc", round),
   ...listFunctions(Reflect, "deleteProperty get getPrototypeOf has ownKeys", carry),
@@ -255,7 +260,16 @@ const runtime = {
   },
   call: (code: string, fn: unknown, isOptional: boolean, args: unknown[]) =>
     callOn(code, fn, undefined, isOptional, args),
-  callMethod: (code: string, self: Untyped, key: Untyped, isOptional: boolean, args: unknown[]) => {
+  callMethod: (
+    code: string,
+    object: Untyped,
+    key: Untyped,
+    isOptional: boolean,
+    args: unknown[],
+  ) => {
+    currentCall.code = code;
+    const self =
+      object instanceof TimedNumber ? toNumber(object, "calls a method of an instant") : object;
     // An engine's lists have faster methods of their own, which do the same.
     const isArrayMethod = Array.isArray(self) && BUILT_INS.has(ARRAY[key]) && holdsTime(args);
     return callOn(code, isArrayMethod ? ARRAY[key] : self[key], self, isOptional, args);

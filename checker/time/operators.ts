@@ -88,8 +88,10 @@ export const operate = (code: string, a: unknown, operator: string, b: unknown):
       ? isIdentical(a, b) === (operator === "==")
       : NATIVE_OPERATORS[operator](a, b);
   if (isEquality && isOperand(a) && isOperand(b)) return isIdentical(a, b) === (operator === "==");
-  if (operator in TIMED_OPERATORS && isOperand(a) && isOperand(b))
-    return TIMED_OPERATORS[operator](a, b);
+  // JavaScript takes a missing item, such as the first of an empty list, for NaN.
+  const [left, right] = [a, b].map((operand) => (operand === undefined ? Number.NaN : operand));
+  if (operator in TIMED_OPERATORS && isOperand(left) && isOperand(right))
+    return TIMED_OPERATORS[operator](left, right);
   if (!isEquality && (a === null || b === null))
     refuse("computes with null, which JavaScript takes for the time 0. Test for null first.");
   if (operator === "%") toNumber(a instanceof TimedNumber ? a : (b as Operand), PERIOD);
@@ -113,6 +115,10 @@ export const test = (code: string, value: unknown): unknown => {
     refuse("is an instant, and as a truth value it is false at the time 0. Compare it with null.");
   return compare(value, 0) === 0 ? 0 : value;
 };
+
+/** Returns the left side of `instanceof`, for which a timed number must be no object. */
+export const hideTime = (_code: string, value: unknown): unknown =>
+  value instanceof TimedNumber ? 0 : value;
 
 /** Returns the value of a `switch` or a `case`. */
 export const toPlain = (code: string, value: unknown): unknown => {

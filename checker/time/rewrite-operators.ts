@@ -101,6 +101,7 @@ class Rewriter {
       return COPY_MARK + (child.type === "BlockStatement" ? this.write(child) : this.#wrap(child));
     if (isTested(parent, child)) return this.#invoke("test", child, this.#wrap(child));
     if (isSwitched(parent, child)) return this.#invoke("toPlain", child, this.#wrap(child));
+    if (isInstanceTested(parent, child)) return this.#invoke("hideTime", child, this.#wrap(child));
     if (this.#targets.has(parent) && child === getReceiver(parent))
       return this.#invoke("target", parent, this.#wrap(child));
     return this.write(child);
@@ -177,6 +178,9 @@ const isTested = (parent: Node, child: Node): boolean => {
   if (parent.type === "UnaryExpression") return parent.operator === "!";
   return "test" in parent && child === parent.test && parent.type !== "SwitchCase";
 };
+
+const isInstanceTested = (parent: Node, child: Node): boolean =>
+  parent.type === "BinaryExpression" && parent.operator === "instanceof" && child === parent.left;
 
 const isSwitched = (parent: Node, child: Node): boolean =>
   (parent.type === "SwitchStatement" && child === parent.discriminant) ||

@@ -156,7 +156,7 @@ export const compare = (left: Operand, right: Operand, zeroActsAs = 0): number =
   if (typeof difference === "number") return Math.sign(difference);
   if (difference.weight !== 0)
     refuse(
-      'compares an instant with a plain number. Compare it with another instant, such as s.now - LIMIT. The clock needs no bound. For "never", use optional(instant) and null.',
+      'compares an instant with a plain number. Compare it with another instant, such as s.now - LIMIT. The clock needs no bound. For "never", use optional(instant) and null. Start a minimum at Infinity, and a maximum at -Infinity.',
     );
   const { value, terms } = difference;
   const direction = findDirection(terms);

@@ -1,5 +1,6 @@
-// A guard of the tick says that something happens in time. If it stops the clock for good, whatever
-// needs time would pass unseen. So such a spec with instants gets one more property.
+// A guard of the tick, or the `from` of its parameter, says that something happens in time. If it
+// stops the clock for good, whatever needs time would pass unseen. So such a spec with instants gets
+// one more property.
 import { infinitelyOften } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -16,26 +17,43 @@ export const buildTimeProperty = (
 ): LivenessProperty | undefined => {
   if (!hasClockOfInstants(spec) || spec.properties.includes(TIME_CAN_PASS)) return undefined;
   const clocks = actions.filter(({ clock }) => clock);
-  if (clocks.some(({ conditions }) => conditions.length === 0)) return undefined;
-  const ticks = clocks.flatMap((clock) =>
-    listChoices(spec, clock).map((args) => ({ conditions: clock.conditions, args })),
-  );
-  const canTick = (s: Untyped): boolean =>
-    ticks.some(({ conditions, args }) => conditions.every(({ holds }) => holds(s, args)));
-  return { name: TIME_CAN_PASS, of: infinitelyOften(canTick), isReachability: true };
+  for (const clock of clocks) rejectMessages(spec, clock);
+  if (clocks.some(isAlwaysEnabled)) return undefined;
+  const canTick = (s: Untyped): boolean => clocks.some((clock) => hasEnabledStep(clock, s, {}, 0));
+  return {
+    name: TIME_CAN_PASS,
+    of: infinitelyOften(canTick),
+    isReachability: true,
+    omitsRequests: true,
+  };
 };
 
 const hasClockOfInstants = (spec: AnySpec): boolean =>
   hasAbsoluteClock(spec) || spec.state.now?.timeField !== undefined;
 
-const listChoices = (spec: AnySpec, { name: clock, parameters }: ModelAction): Arguments[] =>
-  parameters.reduce<Arguments[]>(
-    (choices, { name, source }) => {
-      if (source.kind !== "domain")
-        throw new SpecError(
-          `${spec.name}.${clock}: the parameter ${name} of a clock with a guard needs a fixed domain. Select its values in the guard.`,
-        );
-      return choices.flatMap((args) => source.values.map((value) => ({ ...args, [name]: value })));
-    },
-    [{}],
+const rejectMessages = (spec: AnySpec, { name: clock, parameters }: ModelAction): void => {
+  const message = parameters.find(({ source }) => source.kind === "drawn");
+  if (message !== undefined)
+    throw new SpecError(
+      `${spec.name}.${clock}: a clock cannot receive the message ${message.name}, because time would stop without one. Receive it in another action.`,
+    );
+};
+
+const isAlwaysEnabled = ({ conditions, parameters }: ModelAction): boolean =>
+  conditions.length === 0 && parameters.every(({ source }) => source.kind === "domain");
+
+/** `args` has the first `count` arguments. This is given instants, so it runs as a copy, like a spec's function. */
+const hasEnabledStep = (
+  clock: ModelAction,
+  s: Untyped,
+  args: Arguments,
+  count: number,
+): boolean => {
+  if (count === clock.parameters.length)
+    return clock.conditions.every(({ holds }) => holds(s, args));
+  const { name, source }: Untyped = clock.parameters[count];
+  const values = source.kind === "from" ? source.from(s, args) : source.values;
+  return [...values].some((value) =>
+    hasEnabledStep(clock, s, { ...args, [name]: value }, count + 1),
   );
+};

@@ -6,7 +6,6 @@ import type { Model } from "../../model/definition/model.ts";
 import { declaresBounds } from "../../model/semantics/declared-bounds.ts";
 import {
   type Goal,
-  getWaysToProperty,
   listStepsUnlessAtBound,
   type WaysToGoal,
 } from "../../model/semantics/reachability.ts";
@@ -40,19 +39,17 @@ export type Reachability =
   | { readonly verdict: "reachable" };
 
 /** Returns the graph of the steps that count as a way to the goal of `alwaysReachable`. */
-export const selectWaysToProperty = (
+export const selectWays = (
   model: Model,
+  { actions, omitsFaultyOutcomes }: WaysToGoal,
   graph: StateGraph,
   labels: StepLabels,
-): LazyGraph => toLazyGraph(graph, markWaysToProperty(model, labels));
-
-/** For each label, whether its steps count as a way to the goal of a property. */
-const markWaysToProperty = (model: Model, labels: StepLabels): boolean[] => {
-  const { actions, omitsFaultyOutcomes } = getWaysToProperty(model);
-  return labels.steps.map(
+): LazyGraph => {
+  const isWay = labels.steps.map(
     ({ action, isFaulty }) =>
       actions.includes(model.actions[action]) && !(isFaulty && omitsFaultyOutcomes),
   );
+  return toLazyGraph(graph, isWay);
 };
 
 /** Decides one case of `alwaysReachable`. `met` is 1 where its goal holds. */
@@ -60,13 +57,14 @@ export function* checkReachability(
   model: Model,
   search: Search,
   graph: LazyGraph,
+  ways: WaysToGoal,
   met: Uint8Array,
 ): Generator<number, Reachability> {
   const known = met.slice();
   yield* markStatesThatReach(graph, () => false, { acceptsCut: false, known });
   const firstUnknown = known.indexOf(0);
   if (firstUnknown < 0) return { verdict: "reachable" };
-  const state = yield* findStuckState(model, search, graph, known);
+  const state = yield* findStuckState(model, search, graph, ways, known);
   return state < 0 ? { verdict: "undecided", state: firstUnknown } : { verdict: "stuck", state };
 }
 
@@ -75,11 +73,12 @@ export function* findStuckState(
   model: Model,
   search: Search,
   graph: LazyGraph,
+  ways: WaysToGoal,
   reachesGoal: Uint8Array,
 ): Generator<number, number> {
   const known = reachesGoal.slice();
   yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
-  return yield* excludeStatesAtBounds(model, search, graph, getWaysToProperty(model), known);
+  return yield* excludeStatesAtBounds(model, search, graph, ways, known);
 }
 
 /**

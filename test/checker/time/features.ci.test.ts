@@ -7,6 +7,7 @@ import { checkMutant } from "../../../checker/check/mutants.ts";
 import { replay } from "../../../checker/check/replay.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { prove } from "../../../checker/prove/prove.ts";
+import { resultText } from "../../../checker/report/result-text.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { createErrorLocator } from "../../../checker/source/error-location.ts";
 import {
@@ -155,6 +156,76 @@ describe("a spec with instants", () => {
     const [trace] = (await checkQuickly(stopped)).violations;
     expect(trace.property).toBe("timeCanPass");
     expect(replay(trace, stopped).confirmed).toBe(true);
+  });
+
+  test.each([
+    [0, "verified"],
+    [1, "violated"],
+  ])(
+    "whose tick gets no choice at a deadline, with a renewal %i ticks late, is %s",
+    async (late, verdict) => {
+      const from = (s: Untyped) => [1, 2].filter((ticks) => s.now + ticks <= s.due);
+      const jumping = create({
+        state: { due: instant },
+        init: { due: 3 },
+        actions: {
+          tick: {
+            clock: true,
+            params: { ticks: { of: range(1, 2), from } },
+            effect: (s: Untyped, { ticks }: Untyped) => void (s.now += ticks),
+          },
+          renew: {
+            guard: (s: Untyped) => s.now >= s.due + late,
+            effect: (s: Untyped) => void (s.due = s.now + 3),
+          },
+          read: { effect: () => {} },
+        },
+      });
+      const result = await check(jumping);
+      expect(result.properties.timeCanPass?.verdict, result.message).toBe(verdict);
+    },
+  );
+
+  test.each([
+    ["request", "violated"],
+    ["timeout", "verified"],
+  ])("whose clock waits for a %s is %s", async (role, verdict) => {
+    const held = create({
+      state: { until: optional(instant) },
+      init: { until: 2 },
+      actions: {
+        tick: { ...tick, guard: (s: Untyped) => s.until === null || s.now < s.until },
+        release: { role, effect: (s: Untyped) => void (s.until = null) },
+        read: { effect: () => {} },
+      },
+    });
+    const result = await check(held);
+    expect(result.properties.timeCanPass.verdict).toBe(verdict);
+    for (const trace of result.violations) expect(replay(trace, held).confirmed).toBe(true);
+    expect(resultText(result).includes("a request may never come")).toBe(role === "request");
+  });
+
+  test("may call a method of an age that the tick bounds", async () => {
+    const polled = create({
+      state: { at: instant, halves: range(0, 2) },
+      init: { at: 0, halves: 0 },
+      actions: {
+        tick: { ...tick, guard: (s: Untyped) => s.now - s.at < 3 },
+        poll: {
+          effect: (s: Untyped) => {
+            s.halves = Number(((s.now - s.at) / 2).toFixed(0));
+            s.at = s.now;
+          },
+        },
+      },
+      witnesses: { roundsUp: (s: Untyped) => s.halves === 2 },
+    });
+    const result = await check(polled);
+    expect(result.verdict, result.message).toBe("verified");
+  });
+
+  test("is not told that its clock never changes", async () => {
+    expect((await check(safe)).strength?.variablesNeverChanged).toEqual([]);
   });
 
   test("compares an instant of a ghost variable with one of the state", async () => {
@@ -388,6 +459,15 @@ describe("a spec with instants", () => {
       "a parameter that is an instant",
       { actions: { set: { params: { at: instant }, effect: () => {} } } },
       /parameter at cannot range over instants/,
+    ],
+    [
+      "a tick that needs a message",
+      {
+        state: { network },
+        init: { network: [] },
+        actions: { tick: { ...tick, params: { m: network.any() } } },
+      },
+      /a clock cannot receive the message m/,
     ],
     [
       "a terminal that uses the time itself",

@@ -145,6 +145,9 @@ export const ACCEPTED: Case[] = [
   ["a bound function", "map", (s) => isExpired.bind(null, s.at.x)(s.now)],
   ["a method of a class", "map", (s) => new Deadline().isOlder(s.at.x, s.now)],
   ["a static method", "map", (s) => Deadline.hasPassed(s.now, s.at.x)],
+  ["a comparison with a missing item", "list", (s) => s.rows[1]?.at <= s.now - 1],
+  ["instanceof", "map", (s) => s.at.x instanceof Object],
+  ["Object.keys of an instant", "map", (s) => Object.keys(s.at.x).length],
   ["typeof", "map", (s) => typeof s.at.x === "number"],
   [
     "a map that is an array",
@@ -277,6 +280,12 @@ export const REFUSED: [...Case, message: RegExp][] = [
       }
     },
     /switches on an instant/,
+  ],
+  [
+    "toString",
+    "map",
+    (s) => s.at.x.toString() === s.now.toString(),
+    /calls a method of an instant/,
   ],
   ["a text", "map", (s) => `${s.at.x}` === `${s.at.y}`, /uses an instant as a text/],
   [
