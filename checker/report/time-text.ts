@@ -2,11 +2,12 @@
 import type { AnySpec } from "../../specs/language/index.ts";
 import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { isClock } from "../model/definition/fairness.ts";
+import { isRequest } from "../model/definition/roles.ts";
 import { TIME_CAN_PASS } from "../model/definition/time-property.ts";
 import { INSTANT_ADVICE } from "../model/schema/bounds.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { isSameJson } from "./state-shape.ts";
-import { formatCount } from "./text-layout.ts";
+import { formatCount, formatList } from "./text-layout.ts";
 
 /** Steps that are shown as one, under the number of the last. Only ticks share a group. */
 export interface StepGroup {
@@ -75,10 +76,15 @@ export const adviseOnStoppedClock = ({ kind, why }: Trace, spec: AnySpec | undef
 
 /** A request that could let time go on would otherwise make the verdict look wrong. */
 export const adviseOnRequests = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
-  const hasRequest = Object.values(spec?.actions ?? {}).some(({ role }) => role === "request");
-  return property === TIME_CAN_PASS && hasRequest
-    ? ["time must not wait for a request, because a request may never come"]
-    : [];
+  if (property !== TIME_CAN_PASS || spec === undefined) return [];
+  const requests = Object.keys(spec.actions).filter(
+    (name) => spec.actions[name].when !== false && isRequest(spec.actions[name]),
+  );
+  return requests.length === 0
+    ? []
+    : [
+        `time must not wait for ${formatList(requests)}, which may never happen. If the real system guarantees it in time, make it the protocol's own step`,
+      ];
 };
 
 export const formatLoop = (trace: Trace, spec: AnySpec | undefined): string => {

@@ -187,22 +187,26 @@ describe("a spec with instants", () => {
   );
 
   test.each([
-    ["request", "violated"],
-    ["timeout", "verified"],
-  ])("whose clock waits for a %s is %s", async (role, verdict) => {
+    [{ role: "request" }, "violated"],
+    [{ environment: true }, "violated"],
+    [{ environment: true, role: "recovery" }, "verified"],
+    [{ role: "timeout" }, "verified"],
+  ])("whose clock waits for an action with %o is %s", async (kind, verdict) => {
     const held = create({
       state: { until: optional(instant) },
       init: { until: 2 },
       actions: {
         tick: { ...tick, guard: (s: Untyped) => s.until === null || s.now < s.until },
-        release: { role, effect: (s: Untyped) => void (s.until = null) },
+        release: { ...kind, effect: (s: Untyped) => void (s.until = null) },
         read: { effect: () => {} },
       },
     });
     const result = await check(held);
     expect(result.properties.timeCanPass.verdict).toBe(verdict);
     for (const trace of result.violations) expect(replay(trace, held).confirmed).toBe(true);
-    expect(resultText(result).includes("a request may never come")).toBe(role === "request");
+    expect(resultText(result).includes("time must not wait for release")).toBe(
+      verdict === "violated",
+    );
   });
 
   test("may call a method of an age that the tick bounds", async () => {
