@@ -3,6 +3,9 @@
 // - events: each event draws a priority, so that some wait for a long time;
 // - processes: the process with the highest priority runs, and at about two points it drops to the
 //   lowest, as in probabilistic concurrency testing (PCT).
+//
+// A client that gives up after four tries fails only if all four are lost, and faults that are drawn
+// one by one seldom do that. So in some schedules, a fault tends to strike in the same place again.
 
 import { createRandom, type Random } from "../../platform/random.ts";
 import type { Choice, Picker } from "../run/choice.ts";
@@ -11,12 +14,20 @@ const STRATEGIES = ["uniform", "events", "processes"] as const;
 const PRIORITY_CHANGES = 2;
 /** The expected number of attempts to fire a timer early in one schedule. */
 const EARLY_FIRINGS = 2;
+/** One of this many schedules repeats its faults. That is no multiple of the number of strategies. */
+const REPEATING_PERIOD = 4;
+const REPEAT_RATE = 0.8;
+
+const isSameFault = (one: Choice, other: Choice): boolean =>
+  one.fault === other.fault && one.actor === other.actor && one.owner === other.owner;
 
 export class RandomPicker implements Picker {
   readonly triesExtraOutcomes = true;
   private readonly random: Random;
   private readonly strategy: (typeof STRATEGIES)[number];
   private readonly faultRate: number;
+  private readonly repeatsFaults: boolean;
+  private lastFault: Choice | undefined;
   private readonly priorities = new Map<string | undefined, number>();
   private steps = 0;
 
@@ -27,6 +38,7 @@ export class RandomPicker implements Picker {
   ) {
     this.random = createRandom(seed, index);
     this.strategy = STRATEGIES[index % STRATEGIES.length];
+    this.repeatsFaults = index % REPEATING_PERIOD === 1;
     // From half a fault to 16 in a schedule, so that the budget is spent early in some and late in others.
     this.faultRate = Math.min(0.5, 2 ** (5 * this.random.fraction() - 1) / expectedSteps);
   }
@@ -56,8 +68,12 @@ export class RandomPicker implements Picker {
 
   private pickFault(choices: readonly Choice[]): Choice | undefined {
     const faults = choices.filter(({ fault }) => fault !== undefined);
+    const repeats = faults.filter((one) => this.lastFault && isSameFault(one, this.lastFault));
+    if (repeats.length > 0 && this.random.fraction() < REPEAT_RATE) return this.pickAny(repeats);
     if (faults.length === 0 || this.random.fraction() >= this.faultRate) return undefined;
-    return this.pickAny(faults);
+    const fault = this.pickAny(faults);
+    if (this.repeatsFaults) this.lastFault = fault;
+    return fault;
   }
 
   private pickAny(choices: readonly Choice[]): Choice {
