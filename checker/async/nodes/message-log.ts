@@ -28,10 +28,10 @@ export interface Send {
   readonly parent: Send | undefined;
   /** The receiver's own send that this one answers, directly or by way of other nodes. */
   readonly request: Send | undefined;
-  /** The latest equal send to which the sender has had all answers. */
-  readonly previousRequest: Send | undefined;
-  /** The keys of the answers to this send that have not reached its sender. */
-  readonly missingAnswers: Set<string>;
+  /** The latest equal send to which the sender has had all the answers that were made until then. */
+  readonly lastAnswered: Send | undefined;
+  /** For the key of each answer, how many sends the run had when it first reached the sender. */
+  readonly answeredAt: Map<string, number>;
 }
 
 const nameRequest = ({
@@ -45,6 +45,20 @@ const findAncestor = (start: Send | undefined, node: string): Send | undefined =
   let send = start;
   while (send !== undefined && send.sender.name !== node) send = send.parent;
   return send;
+};
+
+const isAnsweredBefore = ({ answeredAt }: Send, position: number): boolean =>
+  [...answeredAt.values()].every((at) => at <= position);
+
+/**
+ * Finds the latest equal send to which the sender has had all answers. Call it when the run has ended,
+ * because a proxy may forward one answer before it has got the next.
+ */
+export const findPreviousRequest = (send: Send): Send | undefined => {
+  let previous = send.lastAnswered;
+  while (previous !== undefined && !isAnsweredBefore(previous, send.position))
+    previous = previous.lastAnswered;
+  return previous;
 };
 
 export class MessageLog {
@@ -71,7 +85,8 @@ export class MessageLog {
     const causes = [...held.received];
     const parent = held.isMerged ? undefined : this.findSend(causes[0]);
     const request = findAncestor(parent, receiver);
-    request?.missingAnswers.add(message.key);
+    if (request?.answeredAt.has(message.key) === false)
+      request.answeredAt.set(message.key, Infinity);
     for (const cause of causes) {
       const answered = findAncestor(this.findSend(cause), receiver);
       if (answered !== undefined) this.#answeredKeys.add(answered.message.key);
@@ -85,8 +100,8 @@ export class MessageLog {
       causes,
       parent,
       request,
-      previousRequest: this.#latestAnswered.get(nameRequest({ sender, receiver, message })),
-      missingAnswers: new Set(),
+      lastAnswered: this.#latestAnswered.get(nameRequest({ sender, receiver, message })),
+      answeredAt: new Map(),
     };
     this.sends.push(send);
     this.#sendOf.set(message, send);
@@ -97,8 +112,9 @@ export class MessageLog {
     this.#sendOf.set(message, send);
     const { request } = send;
     if (request === undefined || message.isStale) return;
-    const wasMissing = request.missingAnswers.delete(message.key);
-    if (wasMissing && request.missingAnswers.size === 0)
+    if (request.answeredAt.get(message.key) !== Infinity) return;
+    request.answeredAt.set(message.key, this.sends.length);
+    if (isAnsweredBefore(request, this.sends.length))
       this.#latestAnswered.set(nameRequest(request), request);
   }
 }

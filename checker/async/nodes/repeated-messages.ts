@@ -15,7 +15,7 @@
 import { type Candidate, includesMessage } from "../../conform/messages/candidate.ts";
 import type { NodeStep } from "../../conform/messages/node-step.ts";
 import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
-import type { MessageLog, Send } from "./message-log.ts";
+import { findPreviousRequest, type MessageLog, type Send } from "./message-log.ts";
 
 /**
  * - `copy`: The node has handled an equal message, and the network or the code alone has repeated it.
@@ -85,7 +85,7 @@ export class RepeatedMessages {
 
     // A node that reacts to a repeat may repeat itself, as when a proxy forwards a copy.
     const mayBeEcho = send.causes.some((cause) => !this.#freshArrivals.has(cause));
-    const previous = mayBeEcho ? undefined : send.previousRequest;
+    const previous = mayBeEcho ? undefined : findPreviousRequest(send);
     const roundTrips = ((previous && this.#roundTrips.get(previous)) ?? 0) + 1;
     const handledSiblings = handledCountByStep.get(send.step) ?? 0;
     const isFresh = handledCount < roundTrips + handledSiblings;
