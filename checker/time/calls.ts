@@ -31,6 +31,7 @@ import {
   applyMonotonic,
   compare,
   currentCall,
+  getParts,
   negate,
   type Operand,
   refuse,
@@ -158,7 +159,7 @@ const selectExtreme =
     if (!args.some((arg) => arg instanceof TimedNumber)) return fn(...args);
     if (!args.every(operators.isOperand)) refuse("compares an instant with what is not one.");
     // Comparing with the extreme one first decides more, since it may be the only one that is not old.
-    const getValue = (one: Operand) => (typeof one === "number" ? one : one.value);
+    const getValue = (one: Operand) => getParts(one).value;
     const [first, ...others] = args.toSorted((a, b) => direction * (getValue(b) - getValue(a)));
     const isBeyond = (one: Operand, best: Operand) => compare(one, best, -direction) === direction;
     return others.reduce((best, one) => (isBeyond(one, best) ? one : best), first);
@@ -169,8 +170,8 @@ const round: BuiltIn = (fn, _, [value]) =>
 
 const abs: BuiltIn = (fn, _, [value]) => {
   if (!(value instanceof TimedNumber)) return fn(value);
-  if (value.weight !== 0) toNumber(value, "takes the absolute value of an instant");
-  return compare(value, 0, value.value > 0 ? 1 : -1) > 0 ? value : negate(value);
+  if (getParts(value).weight !== 0) toNumber(value, "takes the absolute value of an instant");
+  return compare(value, 0, getParts(value).value > 0 ? 1 : -1) > 0 ? value : negate(value);
 };
 
 const clone = (value: Untyped): unknown => {

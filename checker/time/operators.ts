@@ -7,6 +7,7 @@ import {
   applyMonotonic,
   compare,
   currentCall,
+  getParts,
   negate,
   type Operand,
   refuse,
@@ -111,12 +112,12 @@ export const unary = (code: string, operator: string, value: Untyped): unknown =
 export const test = (code: string, value: unknown): unknown => {
   if (!(value instanceof TimedNumber)) return value;
   currentCall.code = code;
-  if (value.weight !== 0)
+  if (getParts(value).weight !== 0)
     refuse("is an instant, and as a truth value it is false at the time 0. Compare it with null.");
   return compare(value, 0) === 0 ? 0 : value;
 };
 
-/** Returns the left side of `instanceof`, for which a timed number must be no object. */
+/** Returns the left side of `instanceof` or the right side of `in`, for which a timed number must be no object. */
 export const hideTime = (_code: string, value: unknown): unknown =>
   value instanceof TimedNumber ? 0 : value;
 

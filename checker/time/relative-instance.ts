@@ -36,7 +36,7 @@ import {
 } from "./relative-types.ts";
 import { isFairToTimedMessages, listRivalActions, validateUseOfTime } from "./time-rules.ts";
 import { TimedNetwork } from "./timed-network.ts";
-import { currentCall, refuse, TimedNumber, toNumber } from "./timed-number.ts";
+import { currentCall, getParts, refuse, TimedNumber, toNumber } from "./timed-number.ts";
 import { commitWrites, openValue } from "./timed-values.ts";
 
 type AnyInstance = Instance<AnySpec>;
@@ -240,15 +240,16 @@ class ModelAdapter {
     return this.#runChecked(() => {
       const state = this.#openState(draft, upon, mustIdentify || this.#rules.identifiesMessages);
       const returned = invoke(effect, undefined, [state, this.#openArguments(action, args)]);
-      const moved = upon === undefined ? state[CLOCK] : undefined;
-      const ticks = moved instanceof TimedNumber ? moved.value : 0;
+      const now = upon === undefined ? state[CLOCK] : undefined;
+      const moved = now instanceof TimedNumber ? getParts(now) : undefined;
+      const ticks = moved?.value ?? 0;
       currentCall.code = undefined;
       if (!clock && ticks !== 0)
         refuse(
           "changes now. Only an action with clock: true may do so. For a clock that is wrong, add an offset to now.",
         );
       // `timeCanPass` reads only the guards, so an effect must not be what stops the clock.
-      if (clock && ticks <= 0 && moved?.terms?.length === 0)
+      if (clock && ticks <= 0 && moved?.terms.length === 0)
         refuse(
           "is a clock, so it must move now forward. If time has to wait, say so in its guard.",
         );

@@ -101,7 +101,7 @@ class Rewriter {
       return COPY_MARK + (child.type === "BlockStatement" ? this.write(child) : this.#wrap(child));
     if (isTested(parent, child)) return this.#invoke("test", child, this.#wrap(child));
     if (isSwitched(parent, child)) return this.#invoke("toPlain", child, this.#wrap(child));
-    if (isInstanceTested(parent, child)) return this.#invoke("hideTime", child, this.#wrap(child));
+    if (isInspected(parent, child)) return this.#invoke("hideTime", child, this.#wrap(child));
     if (this.#targets.has(parent) && child === getReceiver(parent))
       return this.#invoke("target", parent, this.#wrap(child));
     return this.write(child);
@@ -179,8 +179,11 @@ const isTested = (parent: Node, child: Node): boolean => {
   return "test" in parent && child === parent.test && parent.type !== "SwitchCase";
 };
 
-const isInstanceTested = (parent: Node, child: Node): boolean =>
-  parent.type === "BinaryExpression" && parent.operator === "instanceof" && child === parent.left;
+const isInspected = (parent: Node, child: Node): boolean => {
+  if (parent.type !== "BinaryExpression") return false;
+  if (parent.operator === "in") return child === parent.right;
+  return parent.operator === "instanceof" && child === parent.left;
+};
 
 const isSwitched = (parent: Node, child: Node): boolean =>
   (parent.type === "SwitchStatement" && child === parent.discriminant) ||

@@ -23,18 +23,35 @@ interface Term {
   readonly isPlain: boolean;
 }
 
-/** An instant, or a duration that depends on an old instant. Any other duration is a number. */
-export class TimedNumber {
+/** What is known of an instant or a duration. */
+interface Parts {
   /** Its value if `now` is 0, and each old instant is as late as it can be. */
   readonly value: number;
   /** How much it would grow if all instants were a tick later: 1 for an instant, 0 for a duration. */
   readonly weight: number;
   readonly terms: readonly Term[];
+}
+
+/**
+ * An instant, or a duration that depends on an old instant. Any other duration is a number.
+ *
+ * A spec takes it for a number, so a helper such as `x => x.value ?? x` must find the members of a
+ * number in it, and none of its parts.
+ */
+export class TimedNumber {
+  readonly #parts: Parts;
+
+  static {
+    Object.setPrototypeOf(TimedNumber.prototype, Number.prototype);
+    Reflect.deleteProperty(TimedNumber.prototype, "constructor");
+  }
 
   constructor(value: number, weight: number, terms: readonly Term[]) {
-    this.value = value;
-    this.weight = weight;
-    this.terms = terms;
+    this.#parts = { value, weight, terms };
+  }
+
+  static getParts(operand: Operand): Parts {
+    return typeof operand === "number" ? { value: operand, weight: 0, terms: [] } : operand.#parts;
   }
 
   /** JavaScript calls this for every use as a number or a text that operators.ts does not take over. */
@@ -48,6 +65,8 @@ export class TimedNumber {
 }
 
 export type Operand = TimedNumber | number;
+
+export const { getParts } = TimedNumber;
 
 /** The state of the call of a spec's function that is running. */
 export const currentCall: { code: string | undefined; error: StepError | undefined } = {
@@ -88,9 +107,6 @@ export const readInstant = (stored: number, field: TimeField): TimedNumber =>
     isOld(stored, field) ? [{ old: { field, stored }, factor: 1, isPlain: true }] : [],
   );
 
-const lift = (operand: Operand): TimedNumber =>
-  typeof operand === "number" ? new TimedNumber(operand, 0, []) : operand;
-
 const create = (value: number, weight: number, terms: readonly Term[]): Operand =>
   (weight === 0 && terms.length === 0) || !Number.isFinite(value)
     ? value
@@ -109,7 +125,7 @@ const cancelsOut = (a: Term, b: Term): boolean =>
   (a.old === b.old || (isOneLine(a.old, b.old) && getRank(a.old) === getRank(b.old)));
 
 export const add = (left: Operand, right: Operand): Operand => {
-  const [a, b] = [lift(left), lift(right)];
+  const [a, b] = [getParts(left), getParts(right)];
   const terms = [...a.terms];
   for (const term of b.terms) {
     const opposite = terms.findIndex((other) => cancelsOut(term, other));
@@ -120,7 +136,7 @@ export const add = (left: Operand, right: Operand): Operand => {
 };
 
 export const negate = (operand: Operand): Operand => {
-  const { value, weight, terms } = lift(operand);
+  const { value, weight, terms } = getParts(operand);
   const negated = terms.map((term) => ({ ...term, factor: -term.factor }));
   return create(0 - value, 0 - weight, negated);
 };
@@ -129,10 +145,11 @@ export const subtract = (left: Operand, right: Operand): Operand => add(left, ne
 
 /** Applies a function to a duration. It must never fall if `slope` is positive, and never rise if it is negative. */
 export const applyMonotonic = (
-  { value, weight, terms }: TimedNumber,
+  duration: TimedNumber,
   apply: (value: number) => number,
   slope: number,
 ): Operand => {
+  const { value, weight, terms } = getParts(duration);
   if (weight !== 0)
     refuseUse(
       "multiplies, divides or rounds an instant. For a period, keep the instant at which it ends",
@@ -144,7 +161,8 @@ export const applyMonotonic = (
 /** Returns a duration as a number, which needs the exact ages behind it. */
 export const toNumber = (operand: Operand, useOfInstant: string): number => {
   if (typeof operand === "number") return operand;
-  return operand.weight === 0 ? demandAge(operand.terms[0].old, 1) : refuseUse(useOfInstant);
+  const { weight, terms } = getParts(operand);
+  return weight === 0 ? demandAge(terms[0].old, 1) : refuseUse(useOfInstant);
 };
 
 /**
@@ -154,16 +172,16 @@ export const toNumber = (operand: Operand, useOfInstant: string): number => {
 export const compare = (left: Operand, right: Operand, zeroActsAs = 0): number => {
   const difference = subtract(left, right);
   if (typeof difference === "number") return Math.sign(difference);
-  if (difference.weight !== 0)
+  const { value, weight, terms } = getParts(difference);
+  if (weight !== 0)
     refuse(
       'compares an instant with a plain number. Compare it with another instant, such as s.now - LIMIT. The clock needs no bound. For "never", use optional(instant) and null. Start a minimum at Infinity, and a maximum at -Infinity.',
     );
-  const { value, terms } = difference;
   const direction = findDirection(terms);
   const sign = Math.sign(value) || zeroActsAs;
   if (direction !== 0 && sign === direction) return sign;
   if (terms.some(({ factor }) => factor > 0) && terms.some(({ factor }) => factor < 0))
-    return demandDistance(difference);
+    return demandDistance(value, terms);
   const [{ old, factor }] = terms;
   const distance = Math.abs(value / factor);
   return demandAge(old, zeroActsAs === direction ? Math.ceil(distance) : Math.floor(distance) + 1);
@@ -185,7 +203,7 @@ const findPair = (terms: readonly Term[]): [OldInstant, OldInstant] | undefined 
   return [added.old, subtracted.old];
 };
 
-const demandDistance = ({ value, terms }: TimedNumber): never => {
+const demandDistance = (value: number, terms: readonly Term[]): never => {
   const pair = findPair(terms);
   if (pair === undefined) return demandAge(terms[0].old, 1);
   const [a, b] = pair;
@@ -198,11 +216,11 @@ const demandDistance = ({ value, terms }: TimedNumber): never => {
  */
 export const storeInstant = (given: unknown, field: TimeField, mustIdentify: boolean): number => {
   const { name, oldAt, ahead, line } = field;
-  if (!(given instanceof TimedNumber) || given.weight !== 1)
+  if (!(given instanceof TimedNumber) || getParts(given).weight !== 1)
     return refuse(
       `stores ${given instanceof TimedNumber ? "a sum or a difference of instants" : String(given)} in ${name}, which is an instant. Count from the clock, as in s.now + TTL. For "never", use optional(instant) and null.`,
     );
-  const { value, terms } = given;
+  const { value, terms } = getParts(given);
   if (!Number.isInteger(value))
     refuse(`stores a fraction of a tick in ${name}. Let a tick stand for a shorter time.`);
   if (terms.length === 0) {

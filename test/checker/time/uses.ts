@@ -148,6 +148,10 @@ export const ACCEPTED: Case[] = [
   ["a comparison with a missing item", "list", (s) => s.rows[1]?.at <= s.now - 1],
   ["instanceof", "map", (s) => s.at.x instanceof Object],
   ["Object.keys of an instant", "map", (s) => Object.keys(s.at.x).length],
+  ["a member of an instant", "map", (s) => (s.at.x.value ?? s.at.x) <= s.now - 1],
+  ["a spread instant", "map", (s) => Object.keys({ ...s.at.x }).length],
+  ["the constructor of an instant", "map", (s) => s.at.x.constructor === Number],
+  ["a test for a method of numbers", "map", (s) => typeof s.at.x.toFixed === "function"],
   ["typeof", "map", (s) => typeof s.at.x === "number"],
   [
     "a map that is an array",
@@ -287,6 +291,7 @@ export const REFUSED: [...Case, message: RegExp][] = [
     (s) => s.at.x.toString() === s.now.toString(),
     /calls a method of an instant/,
   ],
+  ["the operator in", "map", (s) => "at" in s.at.x, /Cannot use 'in' operator/],
   ["a text", "map", (s) => `${s.at.x}` === `${s.at.y}`, /uses an instant as a text/],
   [
     "JSON",
