@@ -1,11 +1,10 @@
-// Compiles the source, unless that is done. Tests import the result, and start it as processes.
+// Compiles the source files that have changed. Tests import the result, and start it as processes.
 // Types are not checked here; `npm run typecheck` does that.
 
 import { spawnSync } from "node:child_process";
 import {
   copyFileSync,
   cpSync,
-  existsSync,
   mkdirSync,
   readdirSync,
   statSync,
@@ -21,16 +20,13 @@ export { built, top };
 
 /** Its time is that at which the last build began. */
 const stamp = join(BUILD_FOLDER, "built");
-export const SOURCES: readonly string[] = [
-  ".build",
-  "package.json",
-  "tsconfig.json",
-  "tsconfig.build.json",
-  "test/tsconfig.built.json",
-  "specs",
-  "checker",
-  "impl",
-];
+const PROJECT = "test/tsconfig.built.json";
+/** A change to one of these can change how every file is compiled. */
+const SETTINGS = [".build", "package.json", "tsconfig.json", "tsconfig.build.json", PROJECT];
+const SOURCE_FOLDERS = ["specs", "checker", "impl"];
+/** The pages' scripts are bundled, and never compiled. */
+const BROWSER_FOLDER = join("checker", "report", "page", "browser");
+export const SOURCES: readonly string[] = [...SETTINGS, ...SOURCE_FOLDERS];
 
 export const builtCommand: string = built("checker/cli/main.ts");
 
@@ -54,10 +50,34 @@ const programs = (): string[] =>
     .filter((name) => name.endsWith(".js"))
     .map((name) => join("test", name.replace(/\.js$/, ".ts")));
 
-const isBuilt = (): boolean => {
-  if (!existsSync(stamp)) return false;
-  const isOld = (source: string) => findLastChangeMs(join(top, source)) < statSync(stamp).mtimeMs;
-  return SOURCES.every(isOld) && programs().every(isOld);
+const hasChanged = (source: string): boolean =>
+  findLastChangeMs(join(top, source)) >= (statSync(stamp, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+
+const listChangedModules = (): string[] =>
+  SOURCE_FOLDERS.flatMap((folder) =>
+    readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((name) =>
+      join(folder, name),
+    ),
+  ).filter((file) => file.endsWith(".ts") && !file.startsWith(BROWSER_FOLDER) && hasChanged(file));
+
+const compile = (project: string): void => {
+  const args = [join(top, "node_modules/typescript/bin/tsc"), "--project", project];
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: top, encoding: "utf8" });
+  if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
+};
+
+/** No types are checked, so the compiler need not read what these files import. */
+const compileOnly = (files: readonly string[]): void => {
+  if (files.length === 0) return;
+  const project = join(BUILD_FOLDER, "tsconfig.changed.json");
+  const config = {
+    extends: join(top, PROJECT),
+    compilerOptions: { noResolve: true, types: [] },
+    include: [],
+    files: files.map((file) => join(top, file)),
+  };
+  writeFileSync(project, JSON.stringify(config));
+  compile(project);
 };
 
 /** Imports the built form of a source file, such as `checker/cli/program.ts`. */
@@ -73,17 +93,16 @@ const writeAssets = async (): Promise<void> => {
 };
 
 export const setup = async (): Promise<void> => {
-  if (isBuilt()) return;
   const began = new Date();
-  mkdirSync(BUILD_FOLDER, { recursive: true });
-  copyFileSync(join(top, "package.json"), join(BUILD_FOLDER, "package.json"));
-  const args = [
-    join(top, "node_modules/typescript/bin/tsc"),
-    "--project",
-    join(top, "test/tsconfig.built.json"),
-  ];
-  const { status, stdout } = spawnSync(process.execPath, args, { cwd: top, encoding: "utf8" });
-  if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
+  if (SETTINGS.some(hasChanged) || programs().some(hasChanged)) {
+    mkdirSync(BUILD_FOLDER, { recursive: true });
+    copyFileSync(join(top, "package.json"), join(BUILD_FOLDER, "package.json"));
+    compile(join(top, PROJECT));
+  } else if (SOURCE_FOLDERS.some(hasChanged)) {
+    compileOnly(listChangedModules());
+  } else {
+    return;
+  }
   await writeAssets();
   writeFileSync(stamp, "");
   utimesSync(stamp, began, began);
