@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path";
 import { top } from "../../build.setup.ts";
 
-/** The commit of 0.12.0, from which a rolling upgrade starts. */
-export const PREVIOUS_RELEASE = "f847b30c";
+/** The commit of 0.13.0, from which a rolling upgrade starts. */
+export const PREVIOUS_RELEASE = "824a7f59";
 
 /** Below node_modules, a release finds today's dependencies. */
 const CACHE = join(top, "node_modules/.cache/releases");

@@ -25,6 +25,7 @@ const RELEASES = [
   "0.10.0",
   "0.11.0",
   "0.12.0",
+  "0.13.0",
 ];
 const TARGETS = [
   ["raft/2-2-1-1-crashes", "the basic protocol"],
