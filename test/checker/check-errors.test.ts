@@ -78,7 +78,7 @@ describe("check", () => {
       states: 3,
       generated: 4,
       message:
-        "grows.grow(): n was set to 3, outside range(0, 2). Widen the domain, or limit the value with the within option (with faultsWithin, if it is a term and you check liveness).",
+        "grows.grow(): n was set to 3, outside range(0, 2). If it has no end in the real system, like a version or a term, declare it as counter(3). Otherwise widen the domain.",
       violations: [
         {
           verdict: "error",

@@ -1,6 +1,6 @@
 // Validates what an effect has left in the state: every value must be in its domain.
 import type { StateLocation } from "../effects/state-location.ts";
-import { admitValue, createDomainError, WIDEN_DOMAIN_ADVICE } from "../schema/bounds.ts";
+import { admitValue, adviseOnDomain, createDomainError } from "../schema/bounds.ts";
 import { findTypeMismatch, matchesSchema, type TypeMismatch } from "../schema/type-check.ts";
 import { canonicalize, normalize } from "../schema/values.ts";
 
@@ -18,19 +18,16 @@ const validateValue = ({ schema, path }: StateLocation, after: unknown): unknown
     return schema.kind === "list"
       ? (after as unknown[]).map((item) => normalize(schema.of, item))
       : after;
+  const advice =
+    found.found === "undefined" ? adviseOnUndefined(found) : adviseOnDomain(schema, after, found);
   throw createDomainError(
     schema,
     after,
-    `${path}${found.path} was set to ${found.found}, outside ${found.allowed}. ${suggestFix(found)}`,
+    `${path}${found.path} was set to ${found.found}, outside ${found.allowed}. ${advice}`,
   );
 };
 
-const suggestFix = ({ found, schema }: TypeMismatch): string => {
-  if (found === "undefined")
-    return matchesSchema(schema, null)
-      ? "Write null for a missing value, as in list.shift() ?? null."
-      : "Check in the guard that the value exists, or make the type optional and write null.";
-  return schema.kind === "list" || schema.kind === "set"
-    ? "Raise atMost, or limit the length in the guard or with the within option."
-    : WIDEN_DOMAIN_ADVICE;
-};
+const adviseOnUndefined = ({ schema }: TypeMismatch): string =>
+  matchesSchema(schema, null)
+    ? "Write null for a missing value, as in list.shift() ?? null."
+    : "Check in the guard that the value exists, or make the type optional and write null.";

@@ -13,10 +13,10 @@ import type { ReadSet } from "../../../specs/language/types/state.ts";
 import {
   admitOverflow,
   admitValue,
+  adviseOnDomain,
   areLimitsLifted,
   BoundError,
   createDomainError,
-  WIDEN_DOMAIN_ADVICE,
 } from "../schema/bounds.ts";
 import { formatValue } from "../schema/format.ts";
 import {
@@ -66,7 +66,7 @@ export class CollectionType {
     throw createDomainError(
       this.of,
       value,
-      `${this.name} was given ${detail}, outside ${mismatch.allowed}. ${WIDEN_DOMAIN_ADVICE}`,
+      `${this.name} was given ${detail}, outside ${mismatch.allowed}. ${adviseOnDomain(this.of, value, mismatch)}`,
     );
   }
 

@@ -17,7 +17,7 @@ describe("an invalid effect throws an error that names the step and the problem"
     "a value outside its domain": {
       effect: (s) => void (s.node[1].term = 5),
       message:
-        "node[p2].term was set to 5, outside range(0, 2). Widen the domain, or limit the value with the within option (with faultsWithin, if it is a term and you check liveness).",
+        "node[p2].term was set to 5, outside range(0, 2). If it has no end in the real system, like a version or a term, declare it as counter(3). Otherwise widen the domain.",
     },
     "a string in place of an id": {
       effect: (s) => void (s.leader = "none"),

@@ -79,8 +79,12 @@ describe("the advice on a bound that cuts off fair steps", () => {
 
     const advice = "tick" in buildActions(false) ? "now: instant" : "write faultsWithin";
 
-    test.for([true, false])(`is "${advice}", and no guard (isBroken: %s)`, async (isBroken) => {
-      const { verdict, message } = await checkWith(isBroken, "within");
+    test("is not needed by the correct design, whose steps are followed beyond the bound", async () => {
+      expect((await checkWith(false, "within")).verdict).toBe("verified");
+    });
+
+    test(`is "${advice}", and no guard, for the broken design`, async () => {
+      const { verdict, message } = await checkWith(true, "within");
       expect(verdict).toBe("incomplete");
       expect(message).toContain(advice);
       expect(message).not.toContain("guard");
