@@ -87,6 +87,7 @@ export const createRelativeInstance = (
     toRelative,
     errors,
     relativeTime: {
+      original: instance,
       memory,
       initials: Array.from(createTransitionSystem(absolute).initial(), (one) => toRelative(one)),
       adapt: (model) => new ModelAdapter(model, rules, errors).adapt(),

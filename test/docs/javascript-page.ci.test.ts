@@ -39,7 +39,7 @@ const shop = () => program({
   name: "shop",
   state,
   init: {
-    sold: 0, owner: Buyer.values[0], cart: { seat: 0 }, saved: { seat: 0 }, active: null,
+    sold: 0, owner: Buyer.values[0], held: 0, cart: { seat: 0 }, saved: { seat: 0 }, active: null,
     orders: [{ seat: 1 }, { seat: 1 }], free: [1, 2], prices: {},
   },
   processes: (process) => ({ clerk: process({ once: { ${formatSteps(example)} } }) }),

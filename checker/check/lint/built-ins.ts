@@ -1,5 +1,6 @@
 // Models how the functions of JavaScript and of the spec language use their arguments.
 import type { Node } from "@babel/types";
+import { getDottedName } from "../../loader/syntax/nodes.ts";
 import { isPartialMap, type MapSchema, type ScalarSchema } from "../../model/schema/schema.ts";
 import type { Comparison, Observations, Operand } from "./observations.ts";
 import type { Scope } from "./scope.ts";
@@ -61,6 +62,9 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
     case "ids":
     case "orderedIds":
       return site.scope.isInStep ? undefined : createSequence(createTyped(ANY_ID));
+    case "Boolean":
+      site.seen.truthTests.push(site.args[0]);
+      return createUnknown();
     case "Object.freeze":
       return first;
     case "Object.is":
@@ -107,6 +111,8 @@ export const callMethod = (receiver: Operand, name: string, site: CallSite): Val
   const [first, second] = site.args.map(({ value }): Value | undefined => value);
   const item = getItem(owner);
   const callWithItem = (): Value => {
+    if (first !== undefined && getDottedName(site.args[0].node) === "Boolean")
+      site.seen.truthTests.push({ node: site.node, value: item, isOfItems: true });
     if (first?.kind !== "closure") return site.call(first, [item]);
     site.seen.callbacks.set(first.node, name);
     const isIndexed = first.node.params.length > 1;

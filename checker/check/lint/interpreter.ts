@@ -175,11 +175,8 @@ export class Interpreter {
       case "BinaryExpression":
         this.#evaluateOperator(node, scope);
         return createUnknown();
-      case "LogicalExpression": {
-        const left =
-          node.operator === "??" ? this.#evaluate(node.left, scope) : this.#test(node.left, scope);
-        return joinValues([left, this.#evaluate(node.right, scope)]);
-      }
+      case "LogicalExpression":
+        return joinValues([this.#evaluateLeft(node, scope), this.#evaluate(node.right, scope)]);
       case "ConditionalExpression":
       case "IfStatement":
         this.#test(node.test, scope);
@@ -192,6 +189,7 @@ export class Interpreter {
         return createUnknown();
       }
       case "AssignmentExpression":
+        if (node.operator === "||=" || node.operator === "&&=") this.#evaluateLeft(node, scope);
         markAsStored(this.#evaluate(node.right, scope));
         this.#assign(node, node.left, node.operator, scope);
         return createUnknown();
@@ -214,6 +212,17 @@ export class Interpreter {
         break;
       case "ReturnStatement":
         scope.call?.results.push(this.#evaluate(node.argument, scope));
+        break;
+      case "ExpressionStatement":
+        this.#observe(scope).discarded.push({ node: stripTypes(node.expression), scope });
+        this.#evaluate(node.expression, scope);
+        break;
+      case "WhileStatement":
+      case "DoWhileStatement":
+      case "ForStatement":
+        for (const child of getChildren(node))
+          if (child === node.test) this.#test(child, scope);
+          else this.#evaluate(child, scope);
         break;
       case "ForOfStatement": {
         const item = getItem(this.#evaluate(node.right, outer));
@@ -250,10 +259,23 @@ export class Interpreter {
     return scope.isInStep ? this.seen : new Observations();
   }
 
-  #test(node: t.Node, scope: Scope): Value {
-    const operand = this.#toOperand(node, scope);
-    this.#observe(scope).truthTests.push(operand);
-    return operand.value;
+  /** Evaluates a condition. In `if (a && b)`, both `a` and `b` are used as truth values. */
+  #test(written: t.Node, scope: Scope, defaultsToZero = false): Value {
+    const node = stripTypes(written);
+    if (node.type === "LogicalExpression" && node.operator !== "??") {
+      const left = this.#evaluateLeft(node, scope);
+      return joinValues([left, this.#test(node.right, scope, defaultsToZero)]);
+    }
+    const value = this.#evaluate(node, scope);
+    this.#observe(scope).truthTests.push({ node, value, defaultsToZero });
+    return value;
+  }
+
+  #evaluateLeft(node: t.LogicalExpression | t.AssignmentExpression, scope: Scope): Value {
+    const { operator, left, right } = node;
+    if (operator === "??") return this.#evaluate(left, scope);
+    const isZero = right.type === "NumericLiteral" && right.value === 0;
+    return this.#test(left, scope, operator.startsWith("||") && isZero);
   }
 
   #evaluateOperator(node: t.BinaryExpression, scope: Scope): void {
@@ -374,8 +396,10 @@ export class Interpreter {
     const spreadAt = node.arguments.findIndex(({ type }) => type === "SpreadElement");
     const values = args.slice(0, spreadAt < 0 ? args.length : spreadAt).map(({ value }) => value);
     const caller: Caller = { role: "helper", isInStep: scope.isInStep };
-    if (listOptions(target).some(isCallable))
+    if (listOptions(target).some(isCallable)) {
+      this.#observe(scope).callees.set(node, target);
       return apply(target, values, { ...caller, self: receiver?.value });
+    }
 
     const call: CallSite["call"] = (callback, inputs) =>
       callback ? apply(callback, inputs, caller) : createUnknown();
@@ -417,6 +441,8 @@ export class Interpreter {
     for (const [i, param] of real.entries())
       this.#bind(param, () => args[i] ?? createUnknown(), scope);
     this.#observe(scope).functions.add(node);
+    if (this.seen.callbacks.get(node) === "forEach" && body.type !== "BlockStatement")
+      this.#observe(scope).discarded.push({ node: stripTypes(body), scope });
     this.#stack.push(node);
     const value = this.#evaluate(body, scope);
     this.#stack.pop();

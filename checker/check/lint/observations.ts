@@ -38,15 +38,32 @@ export interface KeyListing {
   readonly map: Operand;
 }
 
+/** A value that is used as a condition. */
+export interface TruthTest extends Operand {
+  /** Set for `value || 0`. */
+  readonly defaultsToZero?: boolean;
+  /** Set for `items.filter(Boolean)`. The node is then the call, and the value is an item. */
+  readonly isOfItems?: boolean;
+}
+
+/** An expression whose result is not used, such as that of a statement. */
+export interface Discarded {
+  readonly node: Node;
+  readonly scope: Scope;
+}
+
 export class Observations {
   readonly keyListings: KeyListing[] = [];
   readonly comparisons: Comparison[] = [];
   /** Tests of which keys a map has, each with the map as its value. */
   readonly keyTests: Operand[] = [];
-  readonly truthTests: Operand[] = [];
+  readonly truthTests: TruthTest[] = [];
   /** The comparisons of `typeof subject` with the name of a type. */
   readonly typeTests: (Pick<Comparison, "node" | "scope"> & { readonly subject: Node })[] = [];
   readonly writes: Write[] = [];
+  readonly discarded: Discarded[] = [];
+  /** The function behind each call that the interpreter could follow. */
+  readonly callees: Map<Node, Value> = new Map();
   readonly functions: Set<FunctionNode> = new Set();
   /** The name of the array method, for each function that was its callback. */
   readonly callbacks: Map<Node, string> = new Map();

@@ -4,6 +4,7 @@
 import { expect, test } from "vitest";
 import { listEmptyGoals } from "../../../../checker/check/lint/empty-goals.ts";
 import { listOrderWarnings } from "../../../../checker/check/lint/iteration-order.ts";
+import { listPeekingHandlers } from "../../../../checker/check/lint/peeking-handlers.ts";
 import { findSpecMistakes } from "../../../../checker/check/lint/spec-mistakes.ts";
 import { check, instance } from "../../../../checker/index.ts";
 import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
@@ -28,6 +29,9 @@ test("no instance of the catalogue gets a warning", async () => {
     for (const { line } of mistakes) warnings.add(line);
     for (const line of listEmptyGoals(buildModel(one), ".")) warnings.add(line);
   }
+  // Sampling steps takes longer than reading code, so one instance stands for each spec.
+  for (const one of new Map(instances.toReversed().map((one) => [one.spec.name, one])).values())
+    for (const line of listPeekingHandlers(one, ".")) warnings.add(line);
   expect([...warnings]).toEqual([]);
 });
 
@@ -41,11 +45,10 @@ test("no spec of the manual gets a warning", async () => {
     const { specs, warnings } = examineExample(text);
     expect(specs.length, `${page}: ${name}`).toBeGreaterThan(0);
     expect(warnings, `${page}: ${name}`).toEqual([]);
+    const example = instance(() => specs[0], {});
+    expect(listPeekingHandlers(example, "."), `${page}: ${name}`).toEqual([]);
     if (!/listOf|setOf|partialMapOf|parts:|messages:|sentMessages/.test(text)) continue;
-    await check(
-      instance(() => specs[0], {}),
-      { states: 300, secondOpinion: false },
-    );
+    await check(example, { states: 300, secondOpinion: false });
     expect(listOrderWarnings(specs[0], "."), `${page}: ${name}`).toEqual([]);
     expect([...getConfusedRows(specs[0])], `${page}: ${name}`).toEqual([]);
   }

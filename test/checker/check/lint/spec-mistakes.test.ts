@@ -28,7 +28,7 @@ ${declare}({
     files: partialMapOf(File, Row),
     owner: optional(Node), target: union(Node, oneOf("all")),
     status: oneOf("sent", "cancelled"), mode: oneOf("up", ...(isLarge ? ["down"] : [])),
-    count: range(0, 2), last: Row, best: Row,
+    count: range(0, 2), last: Row, best: Row, cached: optional(range(0, 1)), term: optional(range(1, 2)), prices: partialMapOf(File, range(0, 1)), queue: listOf(range(0, 1), { atMost: 2 }), shop: record({ best: Row }),
   },
   init: {}, actions: {},
   ${members}
@@ -56,7 +56,7 @@ describe("rows that are compared by identity", () => {
     ["s.rows.some((a) => s.rows.some((b) => a !== b && a.order === b.order))", "two equal rows"],
     ["{ for (const a of s.rows) for (const b of [...s.rows]) if (a === b) continue; }", "a === b"],
     [
-      "{ const row = s.rows.find((r) => r.cents > 0)!; s.rows.filter((r) => r !== row); }",
+      "{ const row = s.rows.find((r) => r.cents > 0)!; return s.rows.filter((r) => r !== row); }",
       "r !== row",
     ],
     [
@@ -217,12 +217,12 @@ describe("writes outside the state", () => {
     ["totals[s.status] = 1", "totals is outside", "const totals = {};"],
     ["imported.push(s.count)", "imported is outside"],
     [
-      "const sent = []; sent.push(1); s.rows.push(s.files.a); s.tags.add(s.pair[0])",
+      "const sent = []; sent.push(1); s.rows.push(s.files.a); s.tags.add(s.pair[0]); s.count = sent.length",
       undefined,
       "const sent = [];",
     ],
     [
-      "const copy = { ...START }; copy.n++; [...ALL].pop()",
+      "const copy = { ...START }; copy.n++; s.count = copy.n + [...ALL].pop()",
       undefined,
       "const START = { n: 0 }, ALL = [1];",
     ],
@@ -237,6 +237,70 @@ describe("writes outside the state", () => {
       "const known = new Map(); const square = (n) => { if (!known.has(n)) known.set(n, n * n); return known.get(n); };",
     ],
     ["s.count = ALL.length", undefined, "const ALL = []; for (const n of [1, 2]) ALL.push(n);"],
+  ])("%s gives the warning %j", ([code, warning, helpers]) =>
+    expectWarning(examine(`actions: { act: { effect: (s) => { ${code}; } } },`, helpers), warning),
+  );
+});
+
+describe("a truth test of a number that may be missing", () => {
+  const ZERO = "0 counts as missing";
+  testInvariants([
+    ["!s.cached || s.cached === s.count", "Write s.cached !== null"],
+    ["(s.count > 0 && s.cached ? 1 : 2) === 1", ZERO],
+    ["(s.cached || 1) === 1", ZERO],
+    ["Boolean(s.cached)", ZERO],
+    ["{ const { cached } = s; while (cached) return true; }", ZERO],
+    ["!s.prices.a", ZERO],
+    ["!s.prices.get('a')", "!== undefined"],
+    ["!s.queue.find((n) => n < 1)", "!== undefined"],
+    ["Object.values(s.prices).filter(Boolean).length < 2", "(item) => item !== null"],
+    ["isEmpty(s.cached)", `helper: ${ZERO}`, "const isEmpty = (value) => !value;"],
+    ["{ if (s.count > 0 && s.owner) return true; }", "the first id is 0"],
+    ["(s.cached || 0) === (s.cached ?? 1)", undefined],
+    ["!s.term && !s.count && !s.queue[0] && !s.files.a", undefined],
+  ]);
+});
+
+describe("a write that nothing reads", () => {
+  const COPY = "is a local copy";
+  test.for<Case>([
+    ["const row = { ...s.last }; row.cents--; row.order = 'A'", "row is a local copy"],
+    ["let { count } = s; count++", COPY],
+    ["let left = s.count; if (left > 0) left -= 1", COPY],
+    ["let total = 0; for (const row of s.rows) total += row.cents", COPY],
+    ["const shop = structuredClone(s.shop); shop.best.cents = 1", COPY],
+    ["const shop = { ...s.shop, best: { ...s.shop.best } }; shop.best.cents = 1", COPY],
+    ["const rows = [...s.rows]; File.values.forEach(() => rows.pop())", COPY],
+    ["const tags = new Set(s.tags); tags.add('a')", COPY],
+    ["const row = { ...s.last }; Object.assign(row, { cents: 1 })", COPY],
+    ["const row = copy(s.last); row.cents = 1", COPY, "const copy = (row) => ({ ...row });"],
+    ["const row = { ...s.last }; if (s.count) { row.cents = 1; return; } s.last = row", COPY],
+    ["const row = { ...s.last }; if (s.count) row.cents = 1; else s.best = row", COPY],
+    ["{ const row = { ...s.last }; row.cents = 1; } { const row = s.best; s.last = row; }", COPY],
+    ["let count = s.count; count++; s.count = s.queue.filter((count) => count > 0).length", COPY],
+    ["for (let n of s.queue) n = 0", COPY],
+    ["raise(s.count)", `helper: ${COPY}`, "const raise = (count) => { count++; };"],
+    ["s.rows.filter((row) => row.cents > 0).shift()", COPY],
+    ["s.rows.filter((row) => row.cents > 0)", "makes a new array"],
+    ["s.rows.slice(1)", "makes a new array"],
+    ["s.rows.map((row) => ({ ...row, cents: 0 }))", "makes a new array"],
+    ["const row = { ...s.last }; row.cents = 1; if (s.count) s.last = row", undefined],
+    ["const row = s.last; row.cents = 1", undefined],
+    ["const shop = { ...s.shop }; shop.best.cents = 1", undefined],
+    ["const rows = [...s.rows]; rows[0].cents = 1", undefined],
+    ["let row = { ...s.last }; if (s.count) row = s.best; row.cents = 1", undefined],
+    ["const shop = structuredClone(s.shop); shop.best = s.best; shop.best.cents = 1", undefined],
+    ["const row = { ...s.last }, rows = [row]; row.cents = 1; s.rows = rows", undefined],
+    ["let sum = s.count; for (const n of s.queue) { s.count = sum; sum += n; }", undefined],
+    ["let sum = s.count; s.queue.forEach((n) => { s.count = sum; sum += n; })", undefined],
+    ["let n = s.count; const save = () => { s.count = n; }; n++; save()", undefined],
+    ["let n = s.count; try { n++; return; } finally { s.count = n; }", undefined],
+    ["let n = s.count; for (;;) { n++; if (s.count) break; return; } s.count = n", undefined],
+    ["let n = s.count; if ((n++, true)) s.count = n", undefined],
+    ["let i = 0; s.queue[i] = 1; i++; s.queue[i] = 0; i++", undefined],
+    ["s.rows.map((row) => { row.cents = 0; })", undefined],
+    ["Rows.filter(s)", undefined, "const Rows = { filter(s) { s.rows = []; } };"],
+    ["const row = first(s); row.cents = 1", undefined, "const first = (s) => s.rows[0];"],
   ])("%s gives the warning %j", ([code, warning, helpers]) =>
     expectWarning(examine(`actions: { act: { effect: (s) => { ${code}; } } },`, helpers), warning),
   );
@@ -266,8 +330,16 @@ describe("the places where a spec has functions", () => {
     ['step: (s, me) => me.id === "node1"', "an id never equals"],
     ["step: (s, me) => { if (s.count > 0) me.goto('done'); s.count++; }", "still runs after goto"],
     ["step: ({ count }) => { count++; }", "count is a copy"],
+    [
+      'step: (s, me) => { const row = me.db.select("accounts", "a"); if (row !== null) row.cents = 1; }',
+      "row is a local copy",
+    ],
+    ["step: (s, { last }) => { last = null; }", "last is a local copy"],
     ["step: (s) => { s.count === 1; }", "To assign, write = in place of ==="],
-    ["step: (s, me) => { me.last = null; let { count } = s; count++; }", undefined],
+    [
+      "step: (s, me) => { me.last = null; let { count } = s; count++; s.count = count; }",
+      undefined,
+    ],
   ])("in a process, %s gives the warning %j", ([step, warning]) => {
     const parts =
       "parts: { db: database({ by: Node, tables: { accounts: partialMapOf(File, Row) }, init: { accounts: null } }) }";
@@ -314,6 +386,8 @@ test.for([
   ["s.owner !== undefined", true],
   ['s.status !== "canceled"', true],
   ["!s.owner", true],
+  ["!s.cached", true],
+  ["{ let { count } = s; count++; return true; }", true],
   ["imported.push(1)", true],
   ["'a' in s.files", true],
   ["Object.keys(s.files).length < 2", true],
