@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
-import { MAX_FINISH_CHECK_STATES } from "../../checker/check/self-checks.ts";
 import { MAX_TESTED_TRANSITIONS } from "../../checker/cli/check-target.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
 import type { Result } from "../../checker/result.ts";
@@ -91,8 +90,8 @@ export const checkRoles = async (
     const [forced] = describeFairFaults(model);
     if (forced)
       throw new Error(`${instance.target}: ${forced}. Remove its fairness, or change its role.`);
-    const { verdict = "verified", states = 0 } = instance.options.expect ?? {};
-    if (isMutant(instance) || verdict !== "verified" || states > MAX_FINISH_CHECK_STATES) continue;
+    const { verdict = "verified" } = instance.options.expect ?? {};
+    if (isMutant(instance) || verdict !== "verified") continue;
     const hasFault = model.actions.some(({ name }) => model.spec.actions[name].role === "fault");
     if (!hasFault || isTooLarge(instance)) continue;
     log(`checking that ${name} (${instance.target}) is not stuck without faults`);

@@ -84,6 +84,7 @@ export function* findStuckState(
 /**
  * Decides whether the spec can always finish. It needs no state graph, and takes few of the steps.
  * With `acceptsBounds`, reaching a bound counts as finishing, so the answer is never "undecided".
+ * Unless a state is stuck, `canFinish` is 1 for each state that can finish.
  */
 export function* checkCanFinish(
   model: Model,
@@ -91,7 +92,7 @@ export function* checkCanFinish(
   goal: Goal,
   acceptsBounds: boolean,
   maxStatesForFirst = MAX_STATES_FOR_FIRST,
-): Generator<number, Reachability> {
+): Generator<number, Reachability & { readonly canFinish?: Uint8Array }> {
   const graph = search.createLazyGraph(
     goal.actions.map(({ index }) => index),
     goal.omitsFaultyOutcomes,
@@ -121,13 +122,15 @@ export function* checkCanFinish(
     const state = yield* excludeStatesAtBounds(model, search, graph, goal, isOutside);
     if (state >= 0) return { verdict: "stuck", state, mayNotBeFirst: true };
   }
-  if (!canFinish.includes(0)) return { verdict: "reachable" };
+  if (!canFinish.includes(0)) return { verdict: "reachable", canFinish };
   const known = canFinish.slice();
   if (!acceptsBounds) yield* markStatesThatReach(graph, () => false, { acceptsCut: true, known });
   const stuck = yield* excludeStatesAtBounds(model, search, graph, goal, known);
   if (stuck >= 0) return { verdict: "stuck", state: stuck };
   const state = acceptsBounds ? -1 : yield* findUndecidedState(model, search, goal, canFinish);
-  return state < 0 ? { verdict: "reachable" } : { verdict: "undecided", state };
+  return state < 0
+    ? { verdict: "reachable", canFinish }
+    : { verdict: "undecided", state, canFinish };
 }
 
 /** Returns all states that `start` leads to, unless it leads to an exit or a step that is cut off. */

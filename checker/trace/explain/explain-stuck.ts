@@ -5,10 +5,13 @@
 // connected component. In it, each process repeats some steps, or is blocked by a guard.
 
 import { AT, getProcessAction, INTERNAL, SELF } from "../../../specs/language/process-metadata.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { listNetworks } from "../../model/definition/networks.ts";
 import { isBookkeeping } from "../../model/definition/part-internals.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { argumentsToJson, stateToJson } from "../../model/semantics/json.ts";
+import { OpenRuns, type OpenStep } from "../../model/semantics/open-runs.ts";
 import {
   type Goal,
   type GoalStep,
@@ -23,10 +26,12 @@ import { recordStateReads } from "./state-reads.ts";
 
 /** If the run needs more states to reach its end, the trace is shown without the processes. */
 const MAX_STATES = 5_000;
+const MAX_STATES_WITH_RETRIES = 500;
 
 interface VisitedState {
   readonly state: PlainState;
-  readonly steps: readonly GoalStep[];
+  /** A step has a `before` if it needs other messages than those of the state. */
+  readonly steps: readonly (GoalStep & { readonly before?: PlainState })[];
 }
 
 /** Returns undefined if the state turns out not to be stuck. */
@@ -35,7 +40,7 @@ export const explainStuckState = (
   goal: Goal,
   start: PlainState,
 ): ViolationExplanation | undefined => {
-  const component = findBottomComponent(model, goal, start);
+  const component = findEndOfRun(model, goal, start);
   if (component === undefined) return undefined;
   if (component.length === 0) return { because: [], waiting: [] };
   const [{ state }] = component;
@@ -45,9 +50,13 @@ export const explainStuckState = (
     (wait) => !active.has(identifyActor(wait)),
   );
   const keepConstant = createConstantFilter(model, component);
+  // A state that leaves its messages out has an empty network, which the real ones do not have.
+  const omitsMessages = component.some(({ steps }) => steps.some(({ before }) => before));
+  const isOmitted = ({ path }: StateRead) =>
+    omitsMessages && listNetworks(model).some(({ name }) => name === path[0]);
   const waiting = [...waits, ...blocked].map((wait) => ({
     ...wait,
-    reads: keepConstant(wait),
+    reads: keepConstant(wait).filter((read) => !isOmitted(read)),
   }));
   const isProgram = model.actions.some((action) => getProcess(model, action) !== undefined);
   const { refused = [] } = isProgram ? {} : explainDeadlock(model, state);
@@ -57,20 +66,57 @@ export const explainStuckState = (
   return { because: [], waiting, ...(disabled.length > 0 && { refused: disabled }) };
 };
 
-/**
- * Runs Tarjan's algorithm until it completes its first component, which no step leaves. Returns no
- * states at the limit, and undefined on reaching the goal or a bound.
- */
-const findBottomComponent = (
+/** Retries may fill a network of any size. The states of the end then leave the messages out. */
+const findEndOfRun = (
   model: Model,
   goal: Goal,
   start: PlainState,
+): readonly VisitedState[] | undefined => {
+  const listSteps = (state: PlainState) =>
+    goal.holds(state) ? undefined : listStepsUnlessAtBound(model, goal, state);
+  const runs = new OpenRuns(model, goal, start);
+  if (listNetworks(model).length === 0 || runs.search() !== "stuck")
+    return findBottomComponent(model, start, listSteps);
+  // The real states say more, so they are used if they stay few, and within the network's size.
+  try {
+    const real = findBottomComponent(model, start, listSteps, MAX_STATES_WITH_RETRIES);
+    if (real?.length) return real;
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+  }
+  const component = findBottomComponent(model, runs.start, (state) => runs.listSteps(state)) ?? [];
+  const lasting = keepLastingSteps(component.flatMap(({ state }) => runs.listSteps(state)));
+  return component.map(({ state }) => ({
+    state,
+    steps: runs
+      .listSteps(state)
+      .filter((step) => lasting.has(step))
+      .map((step) => ({ ...step, before: runs.withOnly(state, step.received) })),
+  }));
+};
+
+/** Leaves out the steps that receive a message which is no longer sent. */
+const keepLastingSteps = (steps: readonly OpenStep[]): ReadonlySet<OpenStep> => {
+  const sent = new Set(steps.flatMap((step) => step.sent));
+  const fed = steps.filter(({ received }) => received.every((message) => sent.has(message)));
+  return fed.length === steps.length ? new Set(fed) : keepLastingSteps(fed);
+};
+
+/**
+ * Runs Tarjan's algorithm until it completes its first component, which no step leaves. Returns no
+ * states at the limit, and undefined if `listSteps` does, as it should at the goal or a bound.
+ */
+const findBottomComponent = (
+  model: Model,
+  start: PlainState,
+  listSteps: (state: PlainState) => readonly GoalStep[] | undefined,
+  maxStates = MAX_STATES,
 ): readonly VisitedState[] | undefined => {
   const visited: VisitedState[] = [];
   const indexByKey = new Map<string, number>();
   const stack: { readonly index: number; lowLink: number; nextStep: number }[] = [];
   const visit = (state: PlainState, key: string): boolean => {
-    const steps = goal.holds(state) ? undefined : listStepsUnlessAtBound(model, goal, state);
+    const steps = listSteps(state);
     if (steps === undefined) return false;
     const index = visited.push({ state, steps }) - 1;
     indexByKey.set(key, index);
@@ -78,7 +124,7 @@ const findBottomComponent = (
     return true;
   };
   if (!visit(start, getStateKey(model.variables, start))) return undefined;
-  while (visited.length <= MAX_STATES) {
+  while (visited.length <= maxStates) {
     const top = stack[stack.length - 1];
     const step = visited[top.index].steps.at(top.nextStep++);
     if (step === undefined) {
@@ -117,7 +163,7 @@ const identifyActor = ({ process, id, actions }: Wait): string =>
 const listRepeatedSteps = (model: Model, component: readonly VisitedState[]): Wait[] => {
   const byActor = new Map<string, Wait>();
   for (const { state, steps } of component) {
-    for (const { action, args } of steps) {
+    for (const { action, args, before = state } of steps) {
       if (action.environment) continue;
       const actor = describeActor(model, action, args);
       const key = identifyActor({ ...actor, actions: [action.name], reads: [] });
@@ -126,7 +172,7 @@ const listRepeatedSteps = (model: Model, component: readonly VisitedState[]): Wa
       byActor.set(key, {
         ...actor,
         actions: [...actions, action.name],
-        reads: [...reads, ...recordEffectReads(model, action, state, args)],
+        reads: [...reads, ...recordEffectReads(model, action, before, args)],
       });
     }
   }

@@ -5,7 +5,7 @@ import { check } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { listMergedNotices } from "../../../checker/report/merged-text.ts";
 import type { CheckOptions, Progress, Result } from "../../../checker/result.ts";
-import { instance, loses, range, spec, unordered } from "../../../specs/language/index.ts";
+import { instance, loses, ordered, range, spec, unordered } from "../../../specs/language/index.ts";
 
 interface Design {
   /** The number of steps before the client sends. */
@@ -13,15 +13,25 @@ interface Design {
   readonly overflows?: boolean;
   readonly getsStuck?: boolean;
   readonly queries?: boolean;
+  /** Whether `terminal` holds at the end. Merging cannot prove that a queue lets a run get there. */
+  readonly finishes?: boolean;
+  readonly hasQueues?: boolean;
 }
 
 /** No random run gets to its flaw, because any step may start the wait again. */
-const lateSender = ({ delay = 100, overflows, getsStuck, queries }: Design) => {
-  const network = unordered({
+const lateSender = ({
+  delay = 100,
+  overflows,
+  getsStuck,
+  queries,
+  finishes,
+  hasQueues,
+}: Design) => {
+  const network = (hasQueues ? ordered : unordered)({
     between: range(0, 1),
     messages: { Ping: {}, Beat: {} },
     atMost: 2,
-    assumeRoom: !overflows,
+    ...(overflows ? { whenFull: "error" as const } : { assumeRoom: true }),
   });
   const isRare = (s: Untyped) =>
     s.network.some((m: Untyped) => m.type === "Ping" && m.missing.field);
@@ -44,6 +54,7 @@ const lateSender = ({ delay = 100, overflows, getsStuck, queries }: Design) => {
       lose: loses(network),
     },
     ...(getsStuck && { terminal: (s: Untyped) => s.waited < delay }),
+    ...(finishes && { terminal: (s: Untyped) => s.waited === delay }),
     invariants: { isInTime: (s) => s.waited <= delay },
   });
 };
@@ -64,30 +75,50 @@ test("a proof ends the check at once if nothing else is left to check", async ()
   expect(listSkipped(result)).not.toContain("overflow");
 });
 
-const FLAWS: [string, Design, string, string][] = [
-  ["an overflow", { overflows: true }, "error", "the network's overflow"],
-  ["a run that cannot finish", { getsStuck: true }, "deadlocked", "can always finish"],
-  ["an error in a query", { queries: true }, "error", "errors in rare states"],
-];
-
-test.for(FLAWS)("%s is found after the proof", async ([, design, verdict]) => {
-  const result = await checkAfterProof(design);
+test.for<[string, Design, string]>([
+  ["a run that cannot finish", { getsStuck: true }, "deadlocked"],
+  [
+    "a run that cannot finish in a spec with queues",
+    { getsStuck: true, hasQueues: true },
+    "deadlocked",
+  ],
+  ["an error in a query", { queries: true }, "error"],
+])("merging finds %s without the exact search", async ([, design, verdict]) => {
+  const result = await checkAfterProof(design, { maxExactOnlyStates: 0 });
   expect(result.verdict).toBe(verdict);
   expect(result.violations[0].steps.length).toBeGreaterThan(100);
 });
 
-test.for(FLAWS)(
-  "beyond the limit, the check for %s is named as skipped",
-  async ([, design, , name]) => {
-    for (const result of [
-      await checkAfterProof(design, { maxExactOnlyStates: 50 }),
-      await checkAfterProof(design, {}, { states: 150 }),
-    ]) {
-      expect(result.verdict).toBe("verified");
-      expect(listSkipped(result)).toContain(name);
-    }
-  },
-);
+test("a merged proof that the spec can finish ends the check at once", async () => {
+  const result = await checkAfterProof({ finishes: true });
+  expect(result).toMatchObject({ verdict: "verified", exactSearchStates: 3 });
+  expect(listSkipped(result)).not.toContain("can always finish");
+});
+
+test("an overflow that the spec forbids is found after the proof", async () => {
+  const result = await checkAfterProof({ overflows: true });
+  expect(result.verdict).toBe("error");
+  expect(result.violations[0].steps.length).toBeGreaterThan(100);
+});
+
+test("the exact search checks that a spec with queues can finish", async () => {
+  const result = await checkAfterProof({ finishes: true, hasQueues: true });
+  expect(result).toMatchObject({ verdict: "verified", engine: "compiled" });
+  expect(listSkipped(result)).not.toContain("can always finish");
+});
+
+test.for<[string, Design, string]>([
+  ["an overflow", { overflows: true }, "the network's overflow"],
+  ["finishing with queues", { finishes: true, hasQueues: true }, "can always finish"],
+])("beyond the limit, the check of %s is named as skipped", async ([, design, name]) => {
+  for (const result of [
+    await checkAfterProof(design, { maxExactOnlyStates: 50 }),
+    await checkAfterProof(design, {}, { states: 150 }),
+  ]) {
+    expect(result.verdict).toBe("verified");
+    expect(listSkipped(result)).toContain(name);
+  }
+});
 
 test("an interruption after the proof gives no pass", async () => {
   const controller = new AbortController();

@@ -83,12 +83,10 @@ test("a write to a majority is not told that no run finishes", async () => {
   expect(await isUndecided({})).toBe(false);
 });
 
-test("a write that retries in vain for the dead replica is no pass", async () => {
-  expect(await check(instance(write, { needs: 3 }))).toMatchObject({
-    verdict: "incomplete",
-    properties: { deadlock: { verdict: "incomplete" } },
-    message: expect.stringMatching(/^after crash, no run finishes.*raise the network's atMost/),
-  });
+test("a write that retries in vain for the dead replica is a deadlock", async () => {
+  const { verdict, violations } = await check(instance(write, { needs: 3 }));
+  expect(verdict).toBe("deadlocked");
+  expect(violations[0].steps.slice(1).map(({ action }) => action)).toEqual(["crash"]);
 });
 
 test.for<[string, Design]>([

@@ -126,15 +126,14 @@ const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
 };
 
 test.each([
-  [17, true, "verified", undefined],
-  [19, false, "deadlocked", undefined],
-  [20, false, "verified", "there are over a million states"],
+  [17, true, "verified"],
+  [20, false, "deadlocked"],
 ])(
-  "with 2^%i states and canFinish %s, the verdict is %s, and the reason to skip that check is: %s",
-  async (bits, canFinish, verdict, reason) => {
+  "with 2^%i states and canFinish %s, that is checked, and the verdict is %s",
+  async (bits, canFinish, verdict) => {
     const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
-    const message = result.skipped?.find(({ check }) => check === "finish")?.message;
-    expect([result.verdict, message]).toEqual([verdict, reason && expect.stringContaining(reason)]);
+    const skipped = result.skipped?.find(({ check }) => check === "finish");
+    expect([result.verdict, skipped]).toEqual([verdict, undefined]);
   },
 );
 

@@ -35,14 +35,10 @@ test("merged graphs cover every real state, and verdicts equal the exact ones", 
     if (graphs[1].table.count < graphs[0].table.count) outcomes.add("fewer states with pairs");
 
     if (ending !== "exhausted") continue;
-    // Merging does not check that a run can finish.
-    const exactOptions = {
-      keepGoing: true,
-      engine: "compiled",
-      [NO_FINISH_CHECK_OPTION]: true,
-    } as const;
-    const expected = await checkWithoutAudits(protocol, exactOptions);
-    const result = await checkWithoutAudits(protocol, { keepGoing: true, engine: "merged" });
+    // Merging may leave open whether a run can finish, so generated-finishing.ci.test.ts compares that.
+    const options = { keepGoing: true, [NO_FINISH_CHECK_OPTION]: true } as const;
+    const expected = await checkWithoutAudits(protocol, { ...options, engine: "compiled" });
+    const result = await checkWithoutAudits(protocol, { ...options, engine: "merged" });
     const listVerdicts = ({ properties }: typeof result) =>
       Object.entries(properties).map(([name, { verdict }]) => [name, verdict]);
     expect(listVerdicts(result), resultText(result)).toEqual(listVerdicts(expected));

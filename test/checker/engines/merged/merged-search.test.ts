@@ -40,11 +40,27 @@ test("a proof that needed real steps covers only the network's real bounds", asy
   expect(resultText(result)).toMatch(/up to +.*atMost/);
 });
 
-test("a pass says that a property's callback ran only in sampled states", async () => {
-  const wasSent = (s: Untyped) => s.sent > 0 || s.network.every((m: Untyped) => m.n === 0);
+const wasSent = (s: Untyped) => s.sent > 0 || s.network.every((m: Untyped) => m.n === 0);
+
+test("the callback of an invariant runs in every merged state, so a pass skips no errors", async () => {
   const result = await check(buildRequests({ parts: () => ({ invariants: { wasSent } }) }), MERGED);
   expect(result.verdict).toBe("verified");
+  expect(formatVerbose(result)).not.toContain("errors in rare states");
+});
+
+test("a pass says that the callback of a step property ran only in sampled states", async () => {
+  const steps = { wasSent: (before: Untyped, _after: Untyped) => wasSent(before) };
+  const result = await check(buildRequests({ parts: () => ({ steps }) }), MERGED);
+  expect(result.verdict).toBe("verified");
   expect(formatVerbose(result)).toContain("errors in rare states of the properties and bounds");
+});
+
+test("a pass names a guard whose code after where ran only in sampled states", async () => {
+  const guard = (s: Untyped) => s.network.where({ type: "Request" }).length > 0;
+  const parts = () => ({ actions: { look: { guard, effect: () => {} } } });
+  const result = await check(buildRequests({ parts }), MERGED);
+  expect(result.verdict).toBe("verified");
+  expect(formatVerbose(result)).toContain("the guards that query the network (look)");
 });
 
 test("a callback that only declares and compares keeps the rest of its guard", () => {

@@ -322,12 +322,10 @@ describe("the default check", () => {
     [true, "after start"],
   ])("a retry that only a bound ends leaves finishing undecided", async (startsIdle, when) => {
     const result = await checkRetrying(false, startsIdle);
-    expect(result.verdict).toBe("verified");
-    const messages = listSkippedMessages(result, "finish");
-    expect(messages).toEqual([
-      expect.stringContaining(`because ${when}, no run finishes within the bounds`),
-    ]);
-    expect(messages[0]).toContain("cut off send");
+    expect(result.verdict).toBe("incomplete");
+    expect(result.message).toContain(
+      `${when}, no run finishes within the bounds, which cut off send`,
+    );
   });
 
   test("a bound on work that could have been left undone is not mentioned", async () => {
