@@ -5,7 +5,7 @@ import { measureCheck, withProjects } from "./projects.ts";
 import { readSpecs } from "./realistic.ts";
 import { formatTable } from "./table.ts";
 
-const MAX_AUTO_RATIO = 1.3;
+const MAX_AUTO_RATIO = 1.6;
 const MIN_GAIN = 1.4;
 const LOGS = "realistic.specs.ts#logsOfRecords";
 

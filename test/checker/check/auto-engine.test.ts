@@ -18,7 +18,7 @@ import { buildReplication } from "../engines/merged/replication.ts";
 import { buildRequests, receive } from "../engines/merged/requests.ts";
 
 const EXACT = { engine: "compiled" } as const;
-/** Gives merging a large budget from the first states on. The search without faults would get one too. */
+/** Gives merging a large budget from the first states on. */
 const EAGER: SideSearchOptions = {
   [SIDE_SEARCH_OPTION]: { firstTurnStates: 2, factor: 1e6 },
 };

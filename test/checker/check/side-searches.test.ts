@@ -17,15 +17,14 @@ const AT_LIMIT: SideSearchOptions = {
   [SIDE_SEARCH_OPTION]: { firstTurnStates: Number.POSITIVE_INFINITY, factor: 1e6 },
 };
 
-/** Fewer messages let the search without faults come to an end. */
 const FEW_MESSAGES = { within: (s: Untyped) => s.network.size <= 2 };
 const buildSmall = (quorum: number, options = {}, hasLiveness = false) =>
   buildReplication({ quorum, hasLiveness }, { ...FEW_MESSAGES, ...options });
 
-test("a violation without faults ends the check", async () => {
+test("a violation that a side search finds ends the check", async () => {
   const result = await check(buildSmall(1), EAGER);
-  expect(result).toMatchObject({ verdict: "violated", foundWith: "noFaults" });
-  expect(result.states).toBeLessThan(20);
+  expect(result).toMatchObject({ verdict: "violated", foundWith: "mergedMessages" });
+  expect(result.exactSearchStates).toBeLessThan(20);
   expect(resultText(result)).toContain("may not be the shortest");
 });
 
