@@ -5,8 +5,10 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { trackAssertion } from "../pending-assertions.ts";
 import { NO_COLORS } from "../report/colors.ts";
 import { formatRows, joinReport } from "../report/text-layout.ts";
-import type { ScenarioDefinition } from "./definition.ts";
+import { isScenarioDefinition, type ScenarioDefinition } from "./definition.ts";
 import { explore } from "./explore.ts";
+import { judgeScenario } from "./report/judge-scenario.ts";
+import { isPass } from "./report/scenario-pass.ts";
 import { buildUnobservedRows, scenarioText } from "./report/scenario-text.ts";
 import type { ExploreOptions, ScenarioResult } from "./result.ts";
 import type { Scenario } from "./world.ts";
@@ -25,14 +27,32 @@ export const assertVerified = (
   options: ExploreOptions = {},
 ): Promise<void> =>
   trackAssertion("assertVerified", async () => {
-    const result = await explore(target, options);
+    const own = { ...(isScenarioDefinition(target) && target.options), ...options };
+    // Nodes would get only random schedules, which verify nothing.
+    const exhaustive = own.exhaustive ?? own.expect === undefined;
+    const result = await explore(target, { ...options, exhaustive });
+    if (result.verdict === "tested") throw new Error(`${ONLY_TESTED}\n${scenarioText(result)}`);
     if (result.verdict !== "verified") throw createError(result);
     printCaveats(result);
   });
 
+const ONLY_TESTED =
+  "assertVerified needs every schedule, but the options ask for a sample. Remove expect and exhaustive: false, or use testSpecs or assertNoViolation.";
+
+/** Throws unless `quorate check` would pass the scenario, which this line exports. */
+export const assertPasses = async (
+  definition: ScenarioDefinition,
+  options: ExploreOptions,
+  exported: { readonly path: string; readonly line: number },
+): Promise<void> => {
+  const { result } = judgeScenario(await explore(definition, options), exported, process.cwd());
+  if (!isPass(result.verdict)) throw createError(result);
+  printCaveats(result);
+};
+
 /** Unobserved state is no sign of a mistake, so it gets one line and no warning. */
 const printCaveats = (result: ScenarioResult): void => {
-  if (result.verdict !== "verified" || result.warnings !== undefined) {
+  if (result.warnings !== undefined) {
     // A test has no flag that would add the details, which help to explain a warning.
     console.warn(scenarioText(result, { verbose: true }));
     return;
@@ -44,7 +64,7 @@ const printCaveats = (result: ScenarioResult): void => {
 /**
  * Looks for a bug within a budget, for a scenario that is too large to verify. The budget is
  * `seconds`, `states`, or `randomSchedules` alone. Unlike `assertVerified`, it passes when the budget
- * runs out, and prints the `incomplete` result with what was covered.
+ * runs out, and prints the `tested` result with what was covered.
  */
 export const assertNoViolation = (
   target: Scenario | ScenarioDefinition,
@@ -59,9 +79,9 @@ export const assertNoViolation = (
     const options = { exhaustive, seconds: Infinity, ...budget, expect: "no violation" } as const;
     const result = await explore(target, options);
     if (result.counterexample !== undefined) throw createError(result);
-    if (result.verdict !== "verified" && !result.isAsExpected)
-      throw new Error(`${result.message}\n${scenarioText(result)}`);
-    printCaveats(result);
+    if (!isPass(result.verdict)) throw new Error(`${result.message}\n${scenarioText(result)}`);
+    if (result.verdict === "verified") printCaveats(result);
+    else console.warn(scenarioText(result, { verbose: true }));
   });
 
 const createError = (result: ScenarioResult): Error => {

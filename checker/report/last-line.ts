@@ -1,22 +1,14 @@
 // The last line of a result, and the summary line of `check`. Scripts parse both, so their format
 // must not change.
-import type { Result } from "../result.ts";
+import type { Result, Verdict } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 /** The fields that exit statuses and CI reports need. A scenario's result converts to it, too. */
 export type ResultSummary = Pick<
   Result,
-  | "target"
-  | "mutant"
-  | "verdict"
-  | "expected"
-  | "mismatches"
-  | "states"
-  | "seconds"
-  | "properties"
-  | "violations"
->;
+  "target" | "mutant" | "mismatches" | "states" | "seconds" | "properties" | "violations"
+> & { readonly [Field in "verdict" | "expected"]: Verdict | "tested" };
 
 /** For example: `verified two-phase-commit/3 states=288 generated=1146 depth=11 seconds=0.1`. */
 export const formatLastLine = (result: Result, colors: Colors): string => {

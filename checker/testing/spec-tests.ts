@@ -3,7 +3,11 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
-import { isScenarioDefinition, type ScenarioDefinition } from "../async/definition.ts";
+import {
+  isScenarioDefinition,
+  SCENARIO_STACK,
+  type ScenarioDefinition,
+} from "../async/definition.ts";
 import { check } from "../check/check.ts";
 import { FAILING_VERDICTS } from "../check/verdict.ts";
 import { listInstances } from "../loader/exported-instances.ts";
@@ -12,6 +16,8 @@ import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
 import { listMergedAdvice } from "../report/merged-text.ts";
 import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
+import { findCallerFile } from "../source/error-location.ts";
+import { findExportLine, getScenarioStem } from "../source/scenario-exports.ts";
 import { assertKilled, assertRecorded, printCaveats } from "./assertions.ts";
 
 /** The options of `testSpecs`. */
@@ -133,22 +139,31 @@ export const buildSpecTests = (
       await withTimeLimit(mutant, (signal) => assertKilled(mutant, { base: result, signal }));
     });
   }
-  for (const [scenario, target] of scenarios)
-    add({ target }, "is verified", async () => {
+  for (const [scenario, { target, ...exported }] of scenarios)
+    add({ target }, "passes", async () => {
       // The explorer of async code is large, so only a module with a scenario loads it.
-      const { assertVerified } = await import("../async/assert-verified.ts");
+      const { assertPasses } = await import("../async/assert-verified.ts");
       const limit = options.seconds ?? scenario.options.seconds ?? seconds;
-      await assertVerified(scenario, { name: target, seconds: limit });
+      await assertPasses(scenario, { name: target, seconds: limit }, exported);
     });
   return tests;
 };
 
-/** Returns the scenarios of `quorate/async` that a module exports, each with its name. */
-const listScenarios = (module: object): Map<ScenarioDefinition, string> =>
+interface ExportedScenario {
+  readonly target: string;
+  readonly path: string;
+  readonly line: number;
+}
+
+/** Returns the scenarios of `quorate/async` that a module exports. A default one is named after its file. */
+const listScenarios = (module: object): Map<ScenarioDefinition, ExportedScenario> =>
   new Map(
-    Object.entries(module).flatMap(([name, value]) =>
-      isScenarioDefinition(value) ? [[value, value.options.name ?? name] as const] : [],
-    ),
+    Object.entries(module).flatMap(([name, value]) => {
+      if (!isScenarioDefinition(value)) return [];
+      const path = findCallerFile(Reflect.get(value, SCENARIO_STACK)) ?? name;
+      const target = value.options.name ?? (name === "default" ? getScenarioStem(path) : name);
+      return [[value, { target, path, line: findExportLine(path, name) }] as const];
+    }),
   );
 
 const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Promise<Result> => {

@@ -49,5 +49,4 @@ export const chat = scenario(
       await world.settled(600);
     }
   },
-  { expect: "no violation" },
 );

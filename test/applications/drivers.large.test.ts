@@ -76,7 +76,7 @@ test.each(["knex-fastify.cjs", "prisma-express.ts"])(
     };
     const options = { ...deposits.options, exhaustive: false, slowSchedules: 15 };
     expect(await explore(readsClock, options)).toMatchObject({
-      message: "only random schedules were tried.",
+      verdict: "tested",
       slowSchedules: 15,
     });
   },

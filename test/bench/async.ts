@@ -150,7 +150,7 @@ const measureCpuSeconds = async (
 
 const measureReport = async (api: Api): Promise<string> => {
   const options = { exhaustive: false, randomSchedules: 100 };
-  const measurePass = () => measureCpuSeconds(api, createCounter(true), options, "incomplete");
+  const measurePass = () => measureCpuSeconds(api, createCounter(true), options, "tested");
   // The first search warms up V8.
   await measurePass();
   const report = await measureCpuSeconds(api, createCounter(false), options, "violated");

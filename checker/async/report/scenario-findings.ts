@@ -5,24 +5,18 @@ import type { CiFinding, FileLocation } from "../../report/ci/findings.ts";
 import { NO_COLORS } from "../../report/colors.ts";
 import type { ResultSummary } from "../../report/last-line.ts";
 import type { ScenarioResult, SourceLocation } from "../result.ts";
+import { isPass } from "./scenario-pass.ts";
 import { formatFailure, formatSteps } from "./scenario-text.ts";
-
-export interface ScenarioSummary extends ResultSummary {
-  /** Whether the scenario's option `expect` accepts its `incomplete` verdict. */
-  readonly isAccepted?: boolean;
-}
 
 export const summarizeScenario = ({
   target,
   verdict,
   states,
   seconds,
-  isAsExpected,
-}: ScenarioResult): ScenarioSummary => ({
+}: ScenarioResult): ResultSummary => ({
   target,
   verdict,
-  expected: isAsExpected ? verdict : "verified",
-  isAccepted: isAsExpected === true,
+  expected: verdict === "tested" ? verdict : "verified",
   states,
   seconds,
   properties: {},
@@ -32,11 +26,11 @@ export const summarizeScenario = ({
 
 /** `file` exports the scenario. Locations are relative to `root`. */
 export const collectScenarioFindings = (
-  { target, verdict, message = "", counterexample, isAsExpected }: ScenarioResult,
+  { target, verdict, message = "", counterexample }: ScenarioResult,
   file: string,
   root: string,
 ): CiFinding[] => {
-  if (verdict === "verified" || isAsExpected) return [];
+  if (isPass(verdict)) return [];
   const at = relocate(counterexample?.at, root) ?? relocate({ file, line: 1 }, root);
   const [headline, ...details] = message.split("\n");
   const explanation =

@@ -2,10 +2,13 @@
 import { fitRows, formatCount, joinNames, type Row } from "../../report/text-layout.ts";
 import type { ScenarioResult } from "../result.ts";
 
+export const isPass = (verdict: ScenarioResult["verdict"]): verdict is "verified" | "tested" =>
+  verdict === "verified" || verdict === "tested";
+
 /** `bounds` says which faults and timings were tried. */
 export const buildScenarioPassRows = (result: ScenarioResult, bounds: string): Row[] =>
   fitRows([
-    ["holds", describeChecks(result)],
+    [result.verdict === "tested" ? "passed" : "holds", describeChecks(result)],
     ["if", describeAssumptions(result)],
     ["bounds", describeScope(result, bounds)],
   ]);
@@ -33,8 +36,10 @@ const describeScope = (result: ScenarioResult, bounds: string): string[] => {
   const { slowSchedules, notObserved = {}, nodes } = result;
   const fields = Object.values(notObserved).flat();
   const unchecked = nodes?.notChecked ?? [];
+  const isSample = result.verdict === "tested";
+  const sample = isSample && `a sample of ${formatCount(result.schedules, "schedule")}`;
   const join = (sampled: string, ...gaps: (string | false)[]) =>
-    [bounds, slowSchedules ? sampled : "", ...gaps].filter(Boolean).join("; ");
+    [sample, bounds, slowSchedules && !isSample && sampled, ...gaps].filter(Boolean).join("; ");
   const gapCount = fields.length + unchecked.length;
   return [
     join(

@@ -1,10 +1,9 @@
 // Finds the scenarios of `quorate/async` among the targets of `quorate check`.
 import { existsSync } from "node:fs";
-import { basename } from "node:path";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isScenarioDefinition, type ScenarioDefinition } from "../../async/definition.ts";
-import { readLines } from "../../source/accepted-warnings.ts";
+import { findExportLine, getScenarioStem } from "../../source/scenario-exports.ts";
 import { toPortablePath } from "../paths.ts";
 import { SCENARIO_FILE, SpecFinder } from "./discovery/spec-finder.ts";
 import { loadModule } from "./load-module.ts";
@@ -134,7 +133,7 @@ const selectScenarios = async (
 const loadScenarios = async (path: string, cwd: string): Promise<FoundScenario[]> => {
   // The code under test may keep a reference to a timer function, which must be the virtual one.
   await import("../../async/index.ts");
-  const stem = basename(path).replace(/(\.scenario)?\.\w+$/, "");
+  const stem = getScenarioStem(path);
   const module = await loadModule(path, cwd);
   const exported = isScenarioDefinition(module) ? { default: module } : module;
   return Object.entries(exported).flatMap(([name, definition]) => {
@@ -143,13 +142,4 @@ const loadScenarios = async (path: string, cwd: string): Promise<FoundScenario[]
     const argument = `${toPortablePath(cwd, path)}#${name}`;
     return [{ target, path, line: findExportLine(path, name), argument, definition }];
   });
-};
-
-const DECLARED_NAME = /\b(?:export (default)\b|(?:const |let |var |exports\.)([\w$]+))/;
-
-const findExportLine = (path: string, name: string): number => {
-  const lines = readLines(path);
-  const declares = (line: string) => DECLARED_NAME.exec(line)?.slice(1).includes(name);
-  const exported = lines.findIndex((line) => /^\s*export/.test(line) && declares(line));
-  return Math.max(exported < 0 ? lines.findIndex(declares) : exported, 0) + 1;
 };

@@ -138,14 +138,16 @@ const ping = (isBroken, options) => scenario(async (world) => {
   await nodes.eventually("arrives", () => got.length === 1, 100);
 }, options);
 export const expected = ping(false, { expect: "no violation" });
-export const unexpected = ping(false, { exhaustive: false });
+export const plain = ping(false);
+export const stopped = ping(false, { exhaustive: true, states: 1 });
 export const cut = ping(false, { expect: "no violation", steps: 2 });
 export const broken = ping(true, { expect: "no violation" });
 `;
 
 test.each([
-  ["expected", 0, "incomplete"],
-  ["unexpected", 3, "incomplete"],
+  ["expected", 0, "tested"],
+  ["plain", 0, "tested"],
+  ["stopped", 3, "incomplete"],
   ["cut", 3, "incomplete"],
   ["broken", 1, "violated"],
 ])("the random schedules of the nodes '%s' exit with %i", async (name, expected, verdict) => {

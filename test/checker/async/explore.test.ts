@@ -173,11 +173,20 @@ describe("incomplete", () => {
     [{ states: 50 }, "states"],
     [{ seconds: 0.02 }, "time"],
     [{ signal: AbortSignal.abort() }, "interrupted"],
-    [{ exhaustive: false }, undefined],
   ])("is the verdict with %o", async (options, stoppedBy) => {
     const result = await explore(large, { randomSchedules: 3, ...options });
     expect([result.verdict, result.stoppedBy]).toEqual(["incomplete", stoppedBy]);
   });
+
+  test.each([{ exhaustive: false }, { expect: "no violation" }] as const)(
+    "gives way to tested with %o, unless the sample is cut short",
+    async (options) => {
+      const sample = { randomSchedules: 3, ...options };
+      expect((await explore(large, sample)).verdict).toBe("tested");
+      expect((await explore(large, { ...sample, steps: 2 })).verdict).toBe("incomplete");
+      expect((await explore(large, { ...sample, seconds: 1e-9 })).verdict).toBe("incomplete");
+    },
+  );
 
   test("is the verdict when progress stops the search", async () => {
     const controller = new AbortController();

@@ -1,7 +1,7 @@
 // Tests `testSpecs` on scenarios. Importing `quorate/async` replaces the clock of its process, so
 // this cannot stand with the other tests of `testSpecs`.
 import { expect, test } from "vitest";
-import { scenario } from "../../../checker/async/index.ts";
+import { assertVerified, type ExploreOptions, scenario } from "../../../checker/async/index.ts";
 import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
 import { two } from "../testing/lamp.ts";
 
@@ -34,7 +34,46 @@ const runSpecTests = async (module: object): Promise<Record<string, string>> => 
 test("each scenario is a test, with or without an instance beside it", async () => {
   expect(await runSpecTests({ two, overdraws: withdraw(1) })).toEqual({
     "lamp/2 has the expected result": "passes",
-    "overdraws is verified": expect.stringMatching(/overdraws[\s\S]*covered/),
+    "overdraws passes": expect.stringMatching(/overdraws[\s\S]*covered/),
   });
-  expect(await runSpecTests({ rich: withdraw(2) })).toEqual({ "rich is verified": "passes" });
+  expect(await runSpecTests({ rich: withdraw(2) })).toEqual({ "rich passes": "passes" });
+});
+
+const ping = (isBroken: boolean, options: ExploreOptions = {}) =>
+  scenario(
+    async (world) => {
+      let hasArrived = false;
+      const nodes = world.nodes({
+        names: ["left", "right"],
+        start: ({ send }) => ({ send, receive: () => void (hasArrived = !isBroken) }),
+      });
+      nodes.request("left", ({ send }) => send("right", "ping"));
+      await nodes.eventually("arrives", () => hasArrived, 100);
+    },
+    { randomSchedules: 5, slowSchedules: 0, ...options },
+  );
+
+test("a sample of schedules passes as it does in the command, unless it fails or is cut short", async () => {
+  const module = {
+    plain: ping(false),
+    expected: ping(false, { expect: "no violation" }),
+    broken: ping(true),
+    cut: ping(false, { steps: 1 }),
+  };
+  expect(await runSpecTests(module)).toEqual({
+    "plain passes": "passes",
+    "expected passes": "passes",
+    "broken passes": expect.stringMatching(/^violated broken/m),
+    "cut passes": expect.stringMatching(/^incomplete cut/m),
+  });
+});
+
+test("a default export is named after its file", () =>
+  expect([...buildSpecTests({ default: ping(false) }).keys()]).toEqual(["spec-tests.test"]));
+
+test("assertVerified tries every schedule of nodes, and rejects a mere sample", async () => {
+  await assertVerified(ping(false));
+  await expect(assertVerified(ping(false, { expect: "no violation" }))).rejects.toThrow(
+    /needs every schedule.*^tested /ms,
+  );
 });

@@ -290,10 +290,10 @@ test("a .env file cannot point an application at a real server, and the error bl
   expect(accept).not.toHaveBeenCalled();
 });
 
-test("assertNoViolation passes on its budget, and prints incomplete", async () => {
+test("assertNoViolation passes on its budget, and prints tested", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   await assertNoViolation(sendTwice(ATOMIC_CLAIM, { serial: true }), { randomSchedules: 3 });
-  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/3 random schedules.*^incomplete /ms));
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/3 random schedules.*^tested /ms));
 });
 
 test.each([

@@ -39,7 +39,7 @@ test("aedes 1.2.0 loses a message in the example, as the guide says", () => {
 test.runIf(isLarge)("aedes 0.51.3 loses no message in the example", () => {
   const text = EXAMPLE.replace('{ Aedes } from "aedes"', 'Aedes from "aedes-old"');
   const { output } = checkScenario(text.replace("await Aedes.createBroker()", "new Aedes()"));
-  expect(output).toMatch(/^incomplete \S+ schedules=1000 /m);
+  expect(output).toMatch(/^tested \S+ schedules=1000 /m);
 });
 
 test("aedes 1.2.0 releases the second message twice over a real socket", () => {

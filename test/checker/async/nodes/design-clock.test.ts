@@ -113,7 +113,10 @@ const run = async (setup: Setup) => {
     });
     await world.settled(5_000);
   });
-  const result = await exploreWithoutShrinking(target, { faults: setup.faults ?? { late: 0 } });
+  const result = await exploreWithoutShrinking(target, {
+    exhaustive: true,
+    faults: setup.faults ?? { late: 0 },
+  });
   return { verdict: result.verdict, text: scenarioText(result) };
 };
 
@@ -222,7 +225,7 @@ const runBeacon = async (periodMs: number) => {
     });
     await world.settled(2_500);
   });
-  const result = await exploreWithoutShrinking(target, { faults: { late: 0 } });
+  const result = await exploreWithoutShrinking(target, { exhaustive: true, faults: { late: 0 } });
   return { verdict: result.verdict, text: scenarioText(result) };
 };
 

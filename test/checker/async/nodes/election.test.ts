@@ -24,7 +24,7 @@ test.each<[string, Setup]>([
 ])("correct nodes that %s pass", async (_, setup) => {
   const result = await run(setup, 50);
   const warnings = result.warnings?.filter((text) => !text.startsWith("never taken")) ?? [];
-  expect([result.isAsExpected, warnings], scenarioText(result)).toEqual([true, []]);
+  expect([result.verdict, warnings], scenarioText(result)).toEqual(["tested", []]);
   expect(result.unusedFaults).toEqual([]);
 });
 
@@ -36,7 +36,7 @@ test("a reaction to a message does not pass as a timeout", async () => {
 
 test("a leader that waits for all stalls only if a node may stay down", async () => {
   const variant = "waits for all";
-  expect((await run({ variant }, 30)).isAsExpected).toBe(true);
+  expect((await run({ variant }, 30)).verdict).toBe("tested");
   const { message } = await run({ variant, nodes: { maxDown: 1, mayStayDown: ["c"] } });
   expect(message).toMatch(/^stalled: elected is false 1500 ms after the faults end\nc stays down/);
 });
@@ -65,7 +65,7 @@ test("the design's invariants are checked on the code", async () => {
 
 test("a run that outgrows the constants is incomplete, and is no pass", async () => {
   const result = await run({ constants: { terms: 1 } });
-  expect([result.verdict, result.isAsExpected]).toEqual(["incomplete", undefined]);
+  expect(result.verdict).toBe("incomplete");
   expect(result.message).toContain("outgrown the design's constants");
 });
 

@@ -104,6 +104,7 @@ const run = (secondVisit: "counts" | "only answers" | "ignores", setup: Setup = 
         await world.settled();
       }
     }),
+    { exhaustive: true },
   );
 };
 

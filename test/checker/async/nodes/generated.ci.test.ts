@@ -17,7 +17,8 @@ test.each([...seeds, ...MERGING_SEEDS])(
     const result = await exploreWithoutShrinking(buildScenario(system), { randomSchedules: 40 });
     const report = `${JSON.stringify(system)}\n${scenarioText(result)}`;
     // The nodes of some systems send only to themselves, so that no partition can cut them off.
-    const hasPassed = result.isAsExpected ?? /^the fault \w+ was never/.test(result.message!);
+    const hasPassed =
+      result.verdict === "tested" || /^the fault \w+ was never/.test(result.message!);
     expect([hasPassed, result.warnings], report).toEqual([true, undefined]);
     expect(result.nodes!.comparedSteps).toBeGreaterThan(200);
   },

@@ -74,6 +74,7 @@ const run = ({ write = sendAll, copy, start, design, maxDown = 0, options }: Set
       nodes.request("1", (node) => node.write());
       await world.settled();
     }, options),
+    { exhaustive: options?.expect === undefined },
   );
 
 const LOSSY = { constants: { isLossy: true } };
@@ -171,7 +172,7 @@ test("a node may stay down while a write of its start is pending", async () => {
   const start = ({ store }: NodeContext) => void store.set("started", true);
   const options = { faults: { crash: 1 }, expect: "no violation" } as const;
   const result = await run({ start, maxDown: 1, options });
-  expect([result.isAsExpected, result.unusedFaults], scenarioText(result)).toEqual([true, []]);
+  expect([result.verdict, result.unusedFaults], scenarioText(result)).toEqual(["tested", []]);
 });
 
 test("a node whose remote call stays open gets a warning", async () => {
@@ -213,9 +214,9 @@ test("a scenario in which no node takes a step of the design is no pass", async 
     },
     { expect: "no violation" },
   );
-  const { isAsExpected, message } = await exploreWithoutShrinking(idle);
-  expect([isAsExpected, message]).toEqual([
-    undefined,
+  const { verdict, message } = await exploreWithoutShrinking(idle);
+  expect([verdict, message]).toEqual([
+    "incomplete",
     expect.stringContaining("nothing was compared"),
   ]);
 });

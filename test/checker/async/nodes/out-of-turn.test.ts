@@ -86,7 +86,7 @@ const run = (keeps: (packet: number, count: number) => boolean, saysCount: boole
 
 test("a receiver that drops an early packet and repeats its Ack passes", async () => {
   const result = await run((packet, count) => packet === count + 1, true);
-  expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+  expect([result.verdict, result.warnings], scenarioText(result)).toEqual(["tested", undefined]);
 });
 
 test("a receiver that acknowledges a packet in its turn without keeping it fails", async () => {

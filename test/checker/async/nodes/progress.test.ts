@@ -157,7 +157,7 @@ const run = (setup: Setup) => exploreWithoutShrinking(build(setup));
 
 const expectPass = async (setup: Setup) => {
   const result = await run(setup);
-  expect(result.isAsExpected ?? result.verdict === "verified", scenarioText(result)).toBe(true);
+  expect(["tested", "verified"].includes(result.verdict), scenarioText(result)).toBe(true);
   return result;
 };
 
@@ -242,12 +242,12 @@ test("a goal that opens again passes, unless it must last", async () => {
 test.each<ExploreOptions>([{}, { exhaustive: true }])(
   "a run that reaches steps while a goal is open is no pass with %j",
   async (options) => {
-    const { verdict, isAsExpected, message } = await run({
+    const { verdict, message } = await run({
       tries: 0,
       intervalsMs: [100, 3_000_000],
       options: { steps: 200, randomSchedules: 2, slowSchedules: 0, seconds: 1, ...options },
     });
-    expect([verdict, isAsExpected]).toEqual(["incomplete", undefined]);
+    expect(verdict).toBe("incomplete");
     expect(message).toContain("cut off while the design's goal saved was open");
   },
 );
@@ -308,13 +308,13 @@ const runLease = (renewMs: number, fromMs = 0, leaseMs = 300) =>
   );
 
 test("the condition of nodes.eventually must hold through the last quarter of its time", async () => {
-  expect((await runLease(100)).isAsExpected).toBe(true);
-  expect((await runLease(100, 2800)).isAsExpected).toBe(true);
+  expect((await runLease(100)).verdict).toBe("tested");
+  expect((await runLease(100, 2800)).verdict).toBe("tested");
   expect((await runLease(1000, 900)).message).toMatch(
     /^unstable: led is false until 3900 ms .* must hold from 3000 to 4000 ms\n.*raise ms/,
   );
 });
 
 test("the condition of nodes.eventually may come true late if the nodes then fall quiet", async () => {
-  expect((await runLease(Infinity, 3900, Infinity)).isAsExpected).toBe(true);
+  expect((await runLease(Infinity, 3900, Infinity)).verdict).toBe("tested");
 });

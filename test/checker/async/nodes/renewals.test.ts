@@ -22,7 +22,7 @@ const VARIANTS: Variant[] = [
 
 const expectQuietPass = async (setup: Variant & CodeOptions) => {
   const result = await checkRenewals(setup);
-  expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+  expect([result.verdict, result.warnings], scenarioText(result)).toEqual(["tested", undefined]);
 };
 
 const expectSkippedWork = async (setup: Variant & CodeOptions) => {
@@ -77,8 +77,8 @@ describe("if the reply says when the lease ends", () => {
 
   test("a server that repeats the old end confirms nothing, and gets a warning", async () => {
     const result = await checkRenewals({ ...design, isLossy: true, extendsLease });
-    expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([
-      true,
+    expect([result.verdict, result.warnings], scenarioText(result)).toEqual([
+      "tested",
       [expect.stringMatching(/ignores some Renew .* passes as a loss/)],
     ]);
   });

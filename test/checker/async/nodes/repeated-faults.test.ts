@@ -48,5 +48,5 @@ test.each([1, 1_000, 2_000, 3_000])(
 
 test("a client that tries five times survives them", async () => {
   const { verdict, message } = await run(5, 1);
-  expect(verdict, message).toBe("incomplete");
+  expect(verdict, message).toBe("tested");
 });

@@ -74,7 +74,7 @@ const run = (durability: Durability, hasRestarts: boolean) =>
       });
       await world.settled();
     }),
-    { faults: { crash: 1 } },
+    { faults: { crash: 1 }, exhaustive: true },
   );
 
 test("a server that never recovers may keep its state in memory, and the result says how to restart it", async () => {

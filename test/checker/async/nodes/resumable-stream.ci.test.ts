@@ -38,7 +38,7 @@ test("the example's classes follow the pattern, and meet its goals", async () =>
   const options = isLarge ? {} : { randomSchedules: 20 };
   const result = await exploreWithoutShrinking(loadScenario([]), options);
   const text = quorateAsync.scenarioText(result);
-  expect([result.isAsExpected, result.warnings], text).toEqual([true, undefined]);
+  expect([result.verdict, result.warnings], text).toEqual(["tested", undefined]);
   expect(result.bounds.faults).toEqual({ crash: 2, disconnect: 2 });
   expect(result.nodes!.goals).toEqual(["allDelivered", "allAcknowledged"]);
 });

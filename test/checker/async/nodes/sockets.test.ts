@@ -106,7 +106,7 @@ describe("a feed", () => {
     "terminates the old socket",
   ])("that is correct passes quietly: %s", async (variant) => {
     const result = await exploreWithoutShrinking(buildFeed(variant), { randomSchedules: 30 });
-    expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+    expect([result.verdict, result.warnings], scenarioText(result)).toEqual(["tested", undefined]);
     expect([result.bounds.faults, result.nodes!.goals]).toEqual([{ disconnect: 2 }, ["allSeen"]]);
   });
 
@@ -139,7 +139,7 @@ describe("a feed", () => {
   test("has no breaks with disconnect: 0", async () => {
     const options = { faults: { disconnect: 0 }, randomSchedules: 5 };
     const result = await exploreWithoutShrinking(buildFeed("resumes only once", options));
-    expect(result.isAsExpected, scenarioText(result)).toBe(true);
+    expect(result.verdict, scenarioText(result)).toBe("tested");
   });
 });
 
@@ -286,7 +286,7 @@ describe("a counter", () => {
     { end: "terminal", omits: "the second post", goals: [] },
   ])("with %j passes quietly", async (setup) => {
     const result = await runCounter(setup, { randomSchedules: 50 });
-    expect([result.isAsExpected, result.warnings], scenarioText(result)).toEqual([true, undefined]);
+    expect([result.verdict, result.warnings], scenarioText(result)).toEqual(["tested", undefined]);
   });
 
   test.each([1, 2, 3])(
