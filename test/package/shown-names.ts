@@ -9,7 +9,7 @@ export interface ShownName {
 }
 
 /** Names that have been removed on purpose since. Each needs a step in docs/explanation/changelog.md. */
-const REMOVED: readonly string[] = [];
+const REMOVED: readonly string[] = ["remotePGlite"];
 
 /** The pages about earlier releases, and those for contributors, teach a user no name. */
 const MANUAL = [

@@ -11,7 +11,6 @@ import { delimiter, dirname, join, resolve } from "node:path";
 const MIN_VERSION = 14;
 /** PostgreSQL refuses to run as root. */
 export const NOBODY = 65534;
-const ALTERNATIVE = "To check single statements without a server, use remotePGlite.";
 
 export const isRoot = (): boolean => process.getuid?.() === 0;
 
@@ -86,7 +85,7 @@ export const findBinaries = (): string => {
   const { platform, env } = process;
   if (platform !== "linux" && platform !== "darwin")
     throw new Error(
-      `realPostgres needs Linux or macOS, because it orders lock waits with signals. On Windows, use WSL. ${ALTERNATIVE}`,
+      "realPostgres needs Linux or macOS, because it orders lock waits with signals. On Windows, use WSL.",
     );
   const folders = env.QUORATE_PG_BIN
     ? [env.QUORATE_PG_BIN]
@@ -98,7 +97,7 @@ export const findBinaries = (): string => {
   const command =
     platform === "darwin" ? "brew install postgresql@17" : "sudo apt-get install postgresql";
   throw new Error(
-    `PostgreSQL ${MIN_VERSION} or later was not found${env.QUORATE_PG_BIN ? ` in ${env.QUORATE_PG_BIN}` : ""}. Install it with "${command}", or set QUORATE_PG_BIN to the folder that has initdb. ${ALTERNATIVE}`,
+    `PostgreSQL ${MIN_VERSION} or later was not found${env.QUORATE_PG_BIN ? ` in ${env.QUORATE_PG_BIN}` : ""}. Install it with "${command}", or set QUORATE_PG_BIN to the folder that has initdb.`,
   );
 };
 

@@ -176,7 +176,6 @@ test.each<[string, (connect: () => Redis) => unknown]>([
         .catch(() => {}),
   ],
   ["lazyConnect", (connect) => connect().connect()],
-  ["even on different clients", (connect) => Promise.all([connect().get("a"), connect().get("b")])],
   [
     "fails at most one Redis command",
     (connect) =>

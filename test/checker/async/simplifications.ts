@@ -342,15 +342,9 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   },
   {
     standIn: "fakes",
-    handling: "printed",
-    behavior: "overlapping transactions on PGlite",
-    test: ["fakes/pglite.ci.test.ts", "waiting is a printed assumption"],
-  },
-  {
-    standIn: "fakes",
-    handling: "printed",
-    behavior: "the size and events of a pool on PGlite",
-    test: ["fakes/pglite.ci.test.ts", "a pool prints"],
+    handling: "modelled",
+    behavior: "Redis clients of one process that overtake each other",
+    test: ["fakes/redis.test.ts", "overtake each other"],
   },
   {
     standIn: "fakes",
@@ -430,6 +424,7 @@ export const NEVER_TRIED: Readonly<Record<Simplification["standIn"], readonly st
     "the time that a query adds to a duration that a framework or a driver measures, such as the response time in a request's log line",
     "different times of `now()` in the first rows",
     "a delay after `BEGIN`, unless timestamps are sorted",
+    "a timer that fires a millisecond early by `Date.now()`, unless the fault `skew` is on",
   ],
   PostgreSQL: [
     "other statements in the middle of one",
@@ -450,6 +445,5 @@ export const NEVER_TRIED: Readonly<Record<Simplification["standIn"], readonly st
     "variables that fakes share or that `state` omits, under `reduce`",
     "other orders of `KEYS` and `SMEMBERS`",
     "a Redis client that is slow to connect",
-    "Redis clients of one process that overtake each other",
   ],
 };

@@ -1,4 +1,4 @@
-// Compares the fake tables, and SQL on PGlite, with a real PostgreSQL.
+// Compares the fake tables with a real PostgreSQL.
 //
 // Three sessions run the same steps on both, and the real outcome must be one that the fake can
 // have. `ANOMALIES` has the steps of known cases, such as a lost update.
@@ -6,19 +6,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
-import pg from "pg";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { inferCommand } from "../../../../checker/async/fakes/sql/pg-results.ts";
+import type pg from "pg";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Statement } from "../../../../checker/async/fakes/sql/statements.ts";
-import {
-  type IsolationLevel,
-  type RowFilter,
-  remotePGlite,
-  type SqlPool,
-  type SqlResult,
-} from "../../../../checker/async/index.ts";
+import type { IsolationLevel, RowFilter } from "../../../../checker/async/index.ts";
 import { isLarge, seedCount } from "../../../large.ts";
-import { createPGlite } from "../../../support/pglite.ts";
 import {
   type Action,
   ANOMALIES,
@@ -30,7 +22,6 @@ import {
   type Step,
 } from "./anomalies.ts";
 import { type RealPostgres, startPostgres } from "./real-postgres.ts";
-import { runOnce } from "./run-once.ts";
 
 let postgres: RealPostgres | undefined;
 let observer: pg.Client;
@@ -236,68 +227,3 @@ test.each([...LEVELS.map((level) => [level, level, level]), LEVELS])(
       { numRuns: isLarge ? seedCount(40) : 15, endOnFailure: true },
     ),
 );
-
-test("SQL on PGlite gives the results and errors of a pool of pg", async () => {
-  const setup =
-    "CREATE TABLE orders (id serial PRIMARY KEY, name text UNIQUE, data jsonb, at timestamptz, paid boolean CHECK (paid))";
-  const run = async (pool: Pick<SqlPool, "query" | "connect">) => {
-    const results: unknown[] = [];
-    const record = (result: Promise<SqlResult<unknown>>) =>
-      result.then(
-        ({ rows, rowCount, command, fields }) =>
-          results.push([
-            rows,
-            rowCount,
-            command,
-            fields?.map(({ name, dataTypeID }) => [name, dataTypeID]),
-          ]),
-        ({ code, constraint }) => results.push([code, constraint]),
-      );
-    const insert = "INSERT INTO orders (name, data, at) VALUES ($1, $2, $3) RETURNING *";
-    await record(pool.query(insert, ["é'", { a: [1] }, new Date(0)]));
-    await record(pool.query(insert, ["é'", null, null]));
-    await record(pool.query("UPDATE orders SET paid = true"));
-    await record(pool.query(insert, ["an array is not JSON", [1, 2], null]));
-    await record(
-      pool.query(
-        "SELECT count(*), 1.5 AS n, '2030-01-02'::date, '2030-01-02 03:04'::timestamp, '{1,NULL}'::int8[], '{1.5}'::numeric[]",
-      ),
-    );
-    await record(
-      pool.query("SELECT $1::bytea, $2::text[], $3::bool, $4::int, $5::json", [
-        Buffer.of(0, 255),
-        ['a"\\', null],
-        false,
-        0,
-        '{"a":1}',
-      ]),
-    );
-    await record(pool.query({ text: "SELECT $1::int, 2", values: [1], rowMode: "array" } as never));
-    await record(
-      pool.query({ text: "SELECT 1 AS n", types: { getTypeParser: () => String } } as never),
-    );
-    const client = await pool.connect();
-    const statements = `BEGIN; DELETE FROM orders; ROLLBACK; START TRANSACTION; INSERT INTO orders (name) VALUES ('b');
-      SAVEPOINT s; UPDATE orders SET paid = false; SELECT 1; ROLLBACK TO s; COMMIT; BEGIN; DELETE FROM orders; SELECT nonsense; COMMIT`;
-    for (const sql of statements.split(";")) await record(client.query(sql));
-    client.release();
-    await record(pool.query("SELECT * FROM orders ORDER BY id"));
-    return results;
-  };
-  const [pool, pglite] = [new pg.Pool(postgres!.config), await createPGlite()];
-  onTestFinished(async () => void (await Promise.all([pool.end(), pglite.close()])));
-  await pool.query(setup);
-  const expected = await run(pool as unknown as SqlPool);
-  expect(await runOnce(async (world) => run(await remotePGlite(world, pglite, { setup })))).toEqual(
-    expected,
-  );
-});
-
-test.each([
-  "/* select */ update t set value = 1",
-  "WITH gone AS (DELETE FROM t RETURNING ')') SELECT * FROM gone",
-  "WITH one AS (SELECT 1) DELETE FROM t",
-  "VALUES (1)",
-])("inferCommand agrees with PostgreSQL on %s", async (sql) => {
-  expect(inferCommand(sql)).toBe((await observer.query(sql)).command);
-});

@@ -194,3 +194,54 @@ test("without the Lua library, the error says how to install it", async () => {
     "npm install --save-dev wasmoon-lua5.1",
   );
 });
+
+test.each([false, true])(
+  "two clients of one process overtake each other, with reduce: %s",
+  async (reduce) => {
+    const publishAfterSubscribe = (waits: boolean) =>
+      collectOutcomes(
+        (world, log) => {
+          const redis = fakeRedis(world);
+          world.process("a", async () => {
+            const [publisher, subscriber] = [redis.ioredis(Redis), redis.ioredis(Redis)];
+            const subscribed = subscriber.subscribe("events");
+            if (waits) await subscribed;
+            log.push(await publisher.publish("events", "hello"));
+          });
+        },
+        { reduce },
+      );
+    expect(await publishAfterSubscribe(false)).toEqual(["0", "1"]);
+    expect(await publishAfterSubscribe(true)).toEqual(["1"]);
+  },
+);
+
+test("a subscription's message can arrive before or after the reply to its publish", async () => {
+  const outcomes = await collectOutcomes((world, log) => {
+    const redis = fakeRedis(world);
+    world.process("a", async () => {
+      const subscriber = redis.ioredis(Redis).on("message", () => log.push("message"));
+      await subscriber.subscribe("events");
+      await redis.ioredis(Redis).publish("events", "hello");
+      log.push("reply");
+    });
+  });
+  expect(outcomes).toEqual(["message reply", "reply message"]);
+});
+
+test("a crash leaves the WATCH of another process on a shared client in force", async () => {
+  const outcomes = await collectOutcomes(
+    (world, log) => {
+      const redis = fakeRedis(world);
+      const shared = redis.ioredis(Redis);
+      world.process("a", () => shared.watch("n"), { crash: "stop" });
+      world.process("b", async () => {
+        await shared.watch("n");
+        await redis.ioredis(Redis).set("n", 1);
+        log.push((await shared.multi().set("n", 2).exec()) === null ? "aborted" : "committed");
+      });
+    },
+    { faults: { crash: 1 }, reduce: true },
+  );
+  expect(outcomes).toEqual(["aborted"]);
+});

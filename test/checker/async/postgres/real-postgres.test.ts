@@ -16,12 +16,12 @@ test("realPostgres rejects the URL of a server", () => {
   );
 });
 
-test("without PostgreSQL, the error gives the install command and the alternative", async () => {
+test("without PostgreSQL, the error gives the install command", async () => {
   pretendPlatform("linux");
   vi.stubEnv("QUORATE_PG_BIN", temporaryFolder());
   expect(await attach()).toMatchObject({
     verdict: "error",
-    message: expect.stringMatching(/apt-get install postgresql.*remotePGlite/),
+    message: expect.stringMatching(/apt-get install postgresql.*QUORATE_PG_BIN/),
   });
 });
 
