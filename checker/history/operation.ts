@@ -42,10 +42,12 @@ export interface HistoryEvent {
   readonly key?: Json;
   /** The argument of an invocation, or the result of a response. */
   readonly value?: Json;
-  /** When a whole operation began. All times must come from one clock, in any unit. */
-  readonly start?: number;
+  /** When a whole operation began. All times must come from one clock, in any unit or as ISO times. */
+  readonly start?: number | string;
   /** When a whole operation ended. Without it, the outcome is unknown. */
-  readonly end?: number | null;
+  readonly end?: number | string | null;
+  /** What went wrong. A whole operation with an error and no `type` has an unknown outcome. */
+  readonly error?: unknown;
 }
 
 /** Operations that cannot all be explained, and why. */

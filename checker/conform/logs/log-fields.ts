@@ -1,5 +1,7 @@
 // The fields of a line in a log. Some are ours, and the others belong to the program's logger.
 
+import { findMeantField } from "../../history/input/misspelt-fields.ts";
+
 export const FIELDS = [
   "does",
   "args",
@@ -33,20 +35,8 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the field of ours that an unknown field was probably meant to be. */
-export const findMisspeltField = (name: string): string | undefined => {
-  const lower = name.toLowerCase();
-  if (OTHER_WORDS.includes(lower)) return undefined;
-  return SYNONYMS.get(lower) ?? FIELDS.find((field) => isWithinOneEdit(lower, field));
-};
-
-/** An edit inserts, deletes or replaces a letter, or swaps two neighbors. */
-const isWithinOneEdit = (one: string, other: string): boolean => {
-  let same = 0;
-  while (same < one.length && one[same] === other[same]) same++;
-  const [a, b] = [one.slice(same), other.slice(same)];
-  const isSwap = a[0] === b[1] && a[1] === b[0] && a.slice(2) === b.slice(2);
-  return a.slice(1) === b.slice(1) || a.slice(1) === b || a === b.slice(1) || isSwap;
-};
+export const findMisspeltField = (name: string): string | undefined =>
+  findMeantField(name, { fields: FIELDS, otherWords: OTHER_WORDS, synonyms: SYNONYMS });
 
 /**
  * Converts a time to a number. A text such as `2026-01-02T03:04:05.123456Z` gives milliseconds. Any
