@@ -65,6 +65,7 @@ const isolated = [
   "test/checker/async/fakes/redis.ci.test.ts",
   "test/checker/async/network-isolation.test.ts",
   "test/checker/async/nodes/real-ws.ci.test.ts",
+  "test/checker/async/nodes/ws-programs.ci.test.ts",
   "test/checker/async/real-clients.ci.test.ts",
   "test/checker/async/real-node.ci.test.ts",
   "test/checker/async/sandbox.test.ts",

@@ -1,5 +1,5 @@
 // Nodes with sockets: a feed that is compared with its design, and small scripts without one.
-import { describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import {
   type ExploreOptions,
   type NodeContext,
@@ -32,6 +32,7 @@ type FeedVariant =
   | "backs off for 30 seconds"
   | "closes the old socket"
   | "terminates the old socket"
+  | "sends only while the socket is open"
   | "detaches on any close"
   | "reads the old socket"
   | "resumes only once"
@@ -56,6 +57,8 @@ const startFeedClient = ({ connect }: NodeContext, variant?: FeedVariant) => {
     };
     socket.onmessage = () => void client.seen++;
     socket.onclose = () => (wasOpen || variant !== "gives up after a failed attempt") && redial();
+    if (variant === "sends only while the socket is open" && opens === 0)
+      setTimeout(() => socket.close(), 400);
     if (variant === "connects on an error and on the close") socket.onerror = redial;
   };
   dial();
@@ -66,7 +69,11 @@ const startFeedServer = (variant?: FeedVariant) => {
   let newest: NodeSocket | undefined;
   let attached: NodeSocket | undefined;
   let sent = 0;
-  setInterval(() => sent < 3 && attached?.send(JSON.stringify({ type: "Event", n: ++sent })), 200);
+  const looksAtState = variant === "sends only while the socket is open";
+  setInterval(() => {
+    if (sent === 3 || (looksAtState && attached?.readyState !== 1)) return;
+    attached?.send(JSON.stringify({ type: "Event", n: ++sent }));
+  }, 200);
   const accept = (socket: NodeSocket) => {
     if (variant === "closes the old socket") newest?.close();
     if (variant === "terminates the old socket") newest?.terminate();
@@ -100,6 +107,7 @@ const buildFeed = (variant?: FeedVariant, options?: ExploreOptions) =>
 
 describe("a feed", () => {
   test.each<FeedVariant | undefined>([
+    "sends only while the socket is open",
     undefined,
     "backs off for 30 seconds",
     "closes the old socket",
@@ -476,17 +484,68 @@ describe("a socket", () => {
     expect(logs).toEqual(["4000,bye,true"]);
   });
 
-  test("reads nothing after close() in a browser's style, unlike in that of ws", async () => {
-    const { logs } = await runScript(
-      ({ connect }, log) => {
-        const socket = connect("server");
+  /** Returns the class that code for this runtime uses. */
+  const getClass = ({ WebSocket, BrowserWebSocket }: NodeContext, runtime: string): Untyped => {
+    if (runtime === "node") vi.stubGlobal("WebSocket", WebSocket);
+    return runtime === "browser" ? BrowserWebSocket : WebSocket;
+  };
+  afterEach(() => void vi.unstubAllGlobals());
+
+  test.each([
+    ["ws", ["late"], ["1 2 turn turn", "1 turn 2 turn"], ["closed"], "violated"],
+    ["node", [""], ["1 2 turn turn", "1 turn 2 turn"], ["InvalidAccessError"], "verified"],
+    ["browser", [""], ["1 turn 2 turn"], ["InvalidAccessError"], "verified"],
+  ])("behaves as in its runtime: %s", async (runtime, late, turns, closes, unheardError) => {
+    const run = (
+      use: (socket: NodeSocket, log: (entry: unknown) => void) => void,
+      accept: Accept,
+    ) =>
+      runScript(
+        (context, log) => use(new (getClass(context, runtime))("ws://server"), log),
+        accept,
+      );
+
+    const afterClose = await run(
+      (socket, log) => {
         socket.onopen = () => socket.close();
-        socket.onmessage = () => log("browser");
-        socket.on("message", () => log("ws"));
+        socket.onmessage = ({ data }) => log(data);
       },
-      (socket) => socket.send("hello"),
+      (socket) => socket.send("late"),
     );
-    expect(logs).toEqual(["ws"]);
+    expect(afterClose.logs).toEqual(late);
+
+    const packet = await run(
+      (socket, log) => {
+        socket.onmessage = ({ data }) => [log(data), queueMicrotask(() => log("turn"))];
+      },
+      (socket) => [socket.send("1"), socket.send("2")],
+    );
+    expect(packet.logs).toEqual(turns);
+
+    const policyCode = await run((socket, log) => {
+      socket.onopen = () => {
+        try {
+          socket.close(1008);
+          log("closed");
+        } catch (error) {
+          log((error as Error).name);
+        }
+      };
+    }, ignore);
+    expect(policyCode.logs).toEqual(closes);
+
+    const givenUp = await run((socket) => socket.close(), ignore);
+    expect(givenUp.verdict).toBe(unheardError);
+  });
+
+  test("of a browser drops a listener whose signal is aborted", async () => {
+    const { logs } = await runScript(({ BrowserWebSocket }, log) => {
+      const [socket, controller] = [new BrowserWebSocket("ws://server"), new AbortController()];
+      socket.addEventListener("open", () => log("aborted"), { signal: controller.signal });
+      socket.addEventListener("open", () => log("kept"));
+      controller.abort();
+    }, ignore);
+    expect(logs).toEqual(["kept"]);
   });
 
   test("delivers a prefix after a break, also without a design", async () => {
