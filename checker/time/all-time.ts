@@ -15,7 +15,7 @@ import { createRelativeInstance, type RelativeInstance } from "./relative-instan
 
 type AnyInstance = Instance<AnySpec>;
 
-type Outcome = Pick<Result, "message" | "seconds"> & {
+type Outcome = Pick<Result, "merged" | "message" | "seconds"> & {
   readonly verdict: string;
   readonly stoppedBy?: string;
 };
@@ -34,10 +34,11 @@ const withEnoughMemory = <T>(
   instance: AnyInstance,
   start: TimeMemory,
   attempt: (relative: RelativeInstance) => T,
+  mayMerge = true,
 ): T => {
   for (let memory = start; ; ) {
     try {
-      return attempt(createRelativeInstance(instance, memory));
+      return attempt(createRelativeInstance(instance, memory, mayMerge));
     } catch (error) {
       if (!(error instanceof Error) || findNeed(error.message) === undefined) throw error;
       const grown = meetNeed(memory, error.message);
@@ -58,18 +59,27 @@ export const searchForAllTime = async <R extends Outcome>(
 ): Promise<R> => {
   const startMs = realClock.now();
   const getSeconds = () => (realClock.now() - startMs) / 1_000;
+  let mayMerge = true;
   for (let memory: TimeMemory = {}; ; ) {
-    const relative = withEnoughMemory(instance, memory, (created) => created);
+    const relative = withEnoughMemory(instance, memory, (created) => created, mayMerge);
     const spentSeconds = Math.max(0, Math.min(getSeconds(), limitSeconds - MIN_LIMIT_SECONDS));
     const result = await search(relative, spentSeconds);
     const caught = findCaughtError(relative, result);
     const grown = meetNeed(relative.memory, caught ?? result.message);
-    if (grown !== undefined) {
-      memory = grown;
+    // A merged state may be one that no run reaches, as when a message extends a lease again and
+    // again. So unless merging has helped, the exact search alone decides what is needed.
+    const hasMergingHelped = result.merged !== undefined && grown !== undefined;
+    const isInDoubt = caught !== undefined && result.verdict === "verified";
+    if (isInDoubt && mayMerge && relative.wasMerged() && !hasMergingHelped) {
+      mayMerge = false;
       continue;
     }
-    if (caught !== undefined && result.verdict === "verified")
-      throw new SpecError(`${instance.spec.name}: ${removeNeed(caught)}`);
+    if (grown !== undefined) {
+      memory = grown;
+      mayMerge = true;
+      continue;
+    }
+    if (isInDoubt) throw new SpecError(`${instance.spec.name}: ${removeNeed(caught)}`);
     // Spreading would drop the non-enumerable `stack` of an error result.
     return Object.assign(result, convertTraces(instance, relative, result), {
       ...(result.message !== undefined && { message: removeNeed(result.message) }),

@@ -1,7 +1,15 @@
 // The operators of a function that rewrite-operators.ts has copied. On ordinary values each does
 // what JavaScript does. On an instant it computes with timed-number.ts, or throws.
+import { isInterned } from "../../specs/language/types/intern.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import { describeTimelessPlace, isObject, isView, SOURCE, toTimeless } from "./time-holders.ts";
+import {
+  describeTimelessPlace,
+  findHandler,
+  isObject,
+  isView,
+  SOURCE,
+  toTimeless,
+} from "./time-holders.ts";
 import {
   add,
   applyMonotonic,
@@ -58,9 +66,13 @@ export const isIdentical = (a: Untyped, b: Untyped): boolean => {
   if (a === b) return true;
   if (a instanceof TimedNumber || b instanceof TimedNumber)
     return isOperand(a) && isOperand(b) && compare(a, b) === 0;
-  const areViews = a?.[SOURCE] !== undefined && b?.[SOURCE] !== undefined;
-  return areViews && hasSameContent(a, b) && a[SOURCE] === b[SOURCE];
+  if (!isView(a) && !isView(b)) return false;
+  if (isShared(a) && isShared(b)) return hasSameContent(a, b);
+  return isView(a) && isView(b) && a[SOURCE] !== undefined && a[SOURCE] === b[SOURCE];
 };
+
+const isShared = (value: unknown): boolean =>
+  isObject(value) && (findHandler(value)?.place.isShared ?? isInterned(value));
 
 /** Compares the instants last, because another difference may decide without more memory. */
 export const hasSameContent = (left: unknown, right: unknown): boolean => {

@@ -22,7 +22,7 @@ import {
   type StepProperty,
 } from "../model/definition/model.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import { applyAction } from "../model/semantics/step.ts";
+import { applyAction, withStepCheck } from "../model/semantics/step.ts";
 import { createTransitionSystem } from "../model/semantics/transition-system.ts";
 import { buildState } from "../model/state/build-state.ts";
 import { invoke } from "./calls.ts";
@@ -32,20 +32,18 @@ import {
   CLOCK,
   createRelativeState,
   createRetimer,
+  isTimed,
+  PARITY,
   toInitial,
 } from "./relative-types.ts";
+import { restoreOwnObjects } from "./stored-values.ts";
 import { isFairToTimedMessages, listRivalActions, validateUseOfTime } from "./time-rules.ts";
 import { TimedNetwork } from "./timed-network.ts";
 import { currentCall, getParts, refuse, TimedNumber, toNumber } from "./timed-number.ts";
 import { commitWrites, openValue } from "./timed-values.ts";
+import { WrittenEffects } from "./written-effects.ts";
 
 type AnyInstance = Instance<AnySpec>;
-
-/**
- * If all instants are old, a tick changes nothing in a relative state, and fairness would not count
- * it. Where that matters, each tick flips this variable.
- */
-const PARITY = "$tickParity";
 
 export interface RelativeInstance extends AnyInstance {
   readonly relativeTime: RelativeTime;
@@ -54,11 +52,27 @@ export interface RelativeInstance extends AnyInstance {
   readonly toRelative: (state: Untyped) => Untyped;
   /** The first need or refusal in this thread, even if something has caught it. */
   readonly errors: readonly Error[];
+  /** Whether one of its functions has run on a state with merged messages. */
+  readonly wasMerged: () => boolean;
 }
+
+/** What the functions of an instance have met, in any search of it. */
+interface CallLog {
+  readonly errors: Error[];
+  wasMerged: boolean;
+}
+
+const explainNoMerging = ({ fields }: Untyped, mayMerge: boolean): string | undefined => {
+  // A tick changes each message that holds an instant, so it must know which are in flight.
+  if (Object.values<Untyped>(fields).some((type) => type.kind === "network" && isTimed(type)))
+    return "its messages hold instants";
+  return mayMerge ? undefined : "its instants could not be followed in the merged states";
+};
 
 export const createRelativeInstance = (
   instance: AnyInstance,
   memory: TimeMemory,
+  mayMerge = true,
 ): RelativeInstance => {
   const absolute = buildModel(instance, undefined, false);
   validateUseOfTime(absolute);
@@ -75,7 +89,8 @@ export const createRelativeInstance = (
     ...(hasParity && { [PARITY]: false }),
   });
   const { derived: _, ...spec } = instance.spec;
-  const errors: Error[] = [];
+  const log: CallLog = { errors: [], wasMerged: false };
+  const whyNotMerged = explainNoMerging(root, mayMerge);
   const rules = {
     rivals: rivals.map(({ name }) => name),
     identifiesMessages: isFairToTimedMessages(absolute),
@@ -85,12 +100,14 @@ export const createRelativeInstance = (
     spec: { ...spec, state: { ...root.fields, ...(hasParity && { [PARITY]: boolean }) } },
     memory,
     toRelative,
-    errors,
+    errors: log.errors,
+    wasMerged: () => log.wasMerged,
     relativeTime: {
       original: instance,
       memory,
+      ...(whyNotMerged && { whyNotMerged }),
       initials: Array.from(createTransitionSystem(absolute).initial(), (one) => toRelative(one)),
-      adapt: (model) => new ModelAdapter(model, rules, errors).adapt(),
+      adapt: (model) => new ModelAdapter(model, absolute, rules, log).adapt(),
     },
   };
 };
@@ -105,13 +122,15 @@ class ModelAdapter {
   readonly #model: Model;
   readonly #root: Untyped;
   readonly #rules: FairnessRules;
-  readonly #errors: Error[];
+  readonly #log: CallLog;
+  readonly #writtenEffects: WrittenEffects;
 
-  constructor(model: Model, rules: FairnessRules, errors: Error[]) {
-    this.#errors = errors;
+  constructor(model: Model, absolute: Model, rules: FairnessRules, log: CallLog) {
+    this.#log = log;
     this.#model = model;
     this.#root = { kind: "record", fields: model.spec.state };
     this.#rules = rules;
+    this.#writtenEffects = new WrittenEffects(this.#root, absolute.variables);
   }
 
   adapt(): Model {
@@ -152,6 +171,7 @@ class ModelAdapter {
   /** Runs rewritten code. A report explains a result by the function as it was written. */
   #runChecked<T>(run: () => T): T {
     currentCall.code = currentCall.error = undefined;
+    currentCall.hasHiddenNetwork = false;
     try {
       const result = withQuantifierListener(undefined, () =>
         withExplanationListener(undefined, run),
@@ -159,9 +179,22 @@ class ModelAdapter {
       if (currentCall.error === undefined) return result;
     } catch (error) {
       if (currentCall.error === undefined) throw error;
+    } finally {
+      restoreOwnObjects();
+      if (currentCall.hasHiddenNetwork) this.#log.wasMerged = true;
     }
-    this.#errors[0] ??= currentCall.error;
+    this.#log.errors[0] ??= currentCall.error;
     throw currentCall.error;
+  }
+
+  /** A copy has no lines of its own. If it fails, the author's function throws the error with its line. */
+  #runReader<T>(copy: () => T, written: () => unknown): T {
+    try {
+      return this.#runChecked(copy);
+    } catch (error) {
+      if (currentCall.error === undefined && !currentCall.hasHiddenNetwork) written();
+      throw error;
+    }
   }
 
   #openState(state: Untyped, upon?: string, mustIdentify = false): Untyped {
@@ -184,7 +217,12 @@ class ModelAdapter {
    */
   #checkReader<F extends SpecFunction>(read: F, open: (...inputs: Untyped[]) => unknown[]): F {
     return keepSource(read, (...inputs) => {
-      const checked = this.#runChecked(() => invoke(read, undefined, open(...inputs)));
+      const checked = this.#runReader(
+        () => invoke(read, undefined, open(...inputs)),
+        () => read(...inputs),
+      );
+      // The merged engine would give a second run other answers about its networks.
+      if (currentCall.hasHiddenNetwork) return checked;
       const result = read(...inputs);
       if (typeof checked === "boolean" && checked !== result)
         throw new StepError(
@@ -206,6 +244,13 @@ class ModelAdapter {
         if (value instanceof TimedNumber) toNumber(value, "gives an instant to a parameter");
     };
     const declared: Untyped = this.#model.spec.actions[name];
+    const relativeEffect = keepSource(effect, (draft, args) => {
+      const returned = this.#runEffect(action, draft, args);
+      if (!action.clock) return returned;
+      ageInstants(this.#root, draft);
+      if (PARITY in this.#root.fields) draft[PARITY] = !draft[PARITY];
+      return returned;
+    });
     return {
       ...action,
       conditions: conditions.map((one) => ({ ...one, holds: this.#checkReader(one.holds, open) })),
@@ -213,24 +258,25 @@ class ModelAdapter {
         const { source } = parameter;
         if (source.kind !== "from") return parameter;
         const from = keepSource(source.from, (state, args) => {
-          this.#runChecked(() => listValues(source.from)(state, args));
-          return source.from(state, args);
+          const listWritten = () => source.from(state, args);
+          this.#runReader(
+            () => listValues(source.from)(state, args),
+            () => [...listWritten()],
+          );
+          return listWritten();
         });
         return { ...parameter, source: { ...source, from } };
       }),
       ...(faultWhen && {
         faultWhen: (args) => {
-          this.#runChecked(() => invoke(declared.faultWhen, undefined, [open(undefined, args)[1]]));
+          this.#runReader(
+            () => invoke(declared.faultWhen, undefined, [open(undefined, args)[1]]),
+            () => faultWhen(args),
+          );
           return faultWhen(args);
         },
       }),
-      effect: keepSource(effect, (draft, args) => {
-        const returned = this.#runEffect(action, draft, args);
-        if (!action.clock) return returned;
-        ageInstants(this.#root, draft);
-        if (PARITY in this.#root.fields) draft[PARITY] = !draft[PARITY];
-        return returned;
-      }),
+      effect: withStepCheck(relativeEffect, this.#writtenEffects.createCheck(action)),
     };
   }
 

@@ -2,6 +2,7 @@
 // conversion of states to them.
 import { mapValues } from "../../specs/language/generated.ts";
 import { getRole } from "../../specs/language/process-metadata.ts";
+import { isReadByField, markReadByField } from "../../specs/language/read-by-field.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { optional, range } from "../../specs/language/types/domain.ts";
 import { hasInstants } from "../../specs/language/types/instant.ts";
@@ -20,6 +21,12 @@ export interface TimeField {
 
 export const CLOCK = "now";
 
+/**
+ * If all instants are old, a tick changes nothing in a relative state, and fairness would not count
+ * it. Where that matters, each tick flips this variable.
+ */
+export const PARITY = "$tickParity";
+
 export const isTimed: (type: Untyped) => boolean = memoizeByObject(
   (type: Untyped) => type.timeField !== undefined || listChildSchemas(type).some(isTimed),
 );
@@ -27,13 +34,20 @@ export const isTimed: (type: Untyped) => boolean = memoizeByObject(
 /** Returns the variables of the finite spec, as the fields of a record. */
 export const createRelativeState = (spec: Untyped, memory: TimeMemory): Untyped => {
   const maxRank = countInstants({ fields: spec.state });
-  const fields = replaceInstants(spec, (name) => {
+  const fields = replaceInstants(spec, (path) => {
+    const name = nameField(spec, path);
     const { oldAt, ahead, line } = getFieldMemory(memory, name);
     const timeField: TimeField = { name, oldAt, ahead, line };
     return { ...range(0 - oldAt - (line === undefined ? 0 : maxRank), ahead), timeField };
   });
   return { kind: "record", fields };
 };
+
+/** A database also keeps rows in its locks and snapshots. Those share the memory of their table. */
+const nameField = ({ state }: Untyped, path: string): string =>
+  getRole(state[path.split(".")[0]] ?? {}) === "part"
+    ? path.replace(/^([^.]+)\.(?:locks|overwritten\[\])\.([^.]+\[\])\.row/, "$1.$2")
+    : path;
 
 /** Returns the variables of a spec with another type in place of each `instant`. */
 const replaceInstants = (
@@ -47,7 +61,10 @@ const replaceInstants = (
     const replaceFields = (fields: object, prefix: string) =>
       mapValues(fields, (part, key) => replace(part, `${prefix}.${key}`));
     const replaceItem = (item: Untyped, i: number) => replace(item, `${field}[${i}]`);
-    if (type.kind === "optional") return optional(replace(type.of, field));
+    if (type.kind === "optional") {
+      const replaced = optional(replace(type.of, field));
+      return isReadByField(type) ? markReadByField(replaced) : replaced;
+    }
     // Faults and `network.any()` refer to the declared type of their variable.
     const replaced = {
       ...type,
@@ -70,10 +87,6 @@ const rejectUnsupported = (type: Untyped, location: string): void => {
   if (type.kind === "set" || type.discipline === "sent" || hasInstants(type.keys))
     throw new SpecError(
       `${location}: a set, sentMessages and the keys of a map cannot hold instants, because two old instants would become one. Use a list, a map to instants, or an unordered network.`,
-    );
-  if (getRole(type) === "part")
-    throw new SpecError(
-      `${location}: a part cannot hold instants. Keep them in a shared variable or a local.`,
     );
 };
 

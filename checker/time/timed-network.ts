@@ -7,7 +7,7 @@ import { requireBoolean } from "../../specs/language/predicate.ts";
 import { getMessageSchema, type Untyped } from "../model/schema/schema.ts";
 import { hasSameContent } from "./operators.ts";
 import { getMemberType, isTimed, mapInstants } from "./relative-types.ts";
-import { SOURCE, toTimeless } from "./time-holders.ts";
+import { isObject, SOURCE, toTimeless } from "./time-holders.ts";
 import { demandOrder, isOld } from "./timed-number.ts";
 import { findSource, openValue, storeValue } from "./timed-values.ts";
 
@@ -31,6 +31,11 @@ export class TimedNetwork {
     this.#messageType = getMessageSchema(type);
     this.#network = network;
     this.#mustIdentify = mustIdentify;
+  }
+
+  /** As for `TimedNumber`, the test must not look into a proxy. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return isObject(value) && #network in value;
   }
 
   get [COLLECTION_KIND](): string {

@@ -50,6 +50,11 @@ export class TimedNumber {
     this.#parts = { value, weight, terms };
   }
 
+  /** The usual test asks a proxy for its prototype, which a merged network takes for a read. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return typeof value === "object" && value !== null && #parts in value;
+  }
+
   static getParts(operand: Operand): Parts {
     return typeof operand === "number" ? { value: operand, weight: 0, terms: [] } : operand.#parts;
   }
@@ -69,12 +74,14 @@ export type Operand = TimedNumber | number;
 export const { getParts } = TimedNumber;
 
 /** The state of the call of a spec's function that is running. */
-export const currentCall: { code: string | undefined; error: StepError | undefined } = {
+export const currentCall: {
   /** The expression that is being evaluated. */
-  code: undefined,
+  code?: string | undefined;
   /** The spec may catch an error, so it is thrown again when the function returns. */
-  error: undefined,
-};
+  error?: StepError | undefined;
+  /** Whether it has got the stand-in of a merged network. */
+  hasHiddenNetwork?: boolean;
+} = {};
 
 const describeSubject = (): string =>
   currentCall.code === undefined ? "it" : `\`${currentCall.code}\``;

@@ -19,12 +19,15 @@ export const addIdentityChecks = (model: Model, rivals: RivalObjects | undefined
   if (rivals === undefined) return model;
 
   /** `describe` turns a result into text, if it is not a boolean. */
-  const check = <F extends SpecFunction>(read: F, describe = (result: Untyped) => result): F =>
-    keepSource(read, (...inputs) => {
+  const check = <F extends SpecFunction>(read: F, describe = (result: Untyped) => result): F => {
+    const checked = keepSource(read, (...inputs) => {
       const result = read(...inputs);
       checkIdentity(rivals, (view) => runQuietly(() => describe(read(...inputs.map(view)))));
       return result;
     });
+    uncheckedFunctions.set(checked, read);
+    return checked;
+  };
 
   const checkPredicate = <P extends { readonly holds: SpecFunction }>(predicate: P): P => ({
     ...predicate,
@@ -77,6 +80,14 @@ const runQuietly = (read: () => unknown): unknown =>
   );
 
 const wrappedFunctions = new WeakMap<object, unknown>();
+const uncheckedFunctions = new WeakMap<object, SpecFunction>();
+
+/**
+ * Returns a function without the check of this file, but with its other wrappers. A search must run
+ * this one, since the spec's own would take an old instant for an exact one (time/).
+ */
+export const removeIdentityCheck = (fn: SpecFunction): SpecFunction =>
+  uncheckedFunctions.get(fn) ?? fn;
 
 /**
  * Gives a wrapper the members and the source text of the spec's function, which reports and

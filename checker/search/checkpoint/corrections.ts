@@ -5,7 +5,7 @@ import { isFromCatalogue } from "../../loader/catalogue-origin.ts";
 import type { Model } from "../../model/definition/model.ts";
 
 /** Checkpoints store this number. Raise it in a release that corrects the meaning of specs. */
-export const SEMANTICS_VERSION = 6;
+export const SEMANTICS_VERSION = 7;
 
 /**
  * Whether the checkpoint is of a `program` from before version 1. The code that runs processes has

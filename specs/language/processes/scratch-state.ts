@@ -6,7 +6,8 @@ const MUTATORS: readonly PropertyKey[] = ["add", "remove", "clear", "assign", "d
 
 /** Assignments and list operations change only the view. The methods in `MUTATORS` do nothing. */
 export const createScratchState = (value: any): any => {
-  if (typeof value !== "object" || value === null) return value;
+  // During a check, an instant is an object that inherits from Number.
+  if (typeof value !== "object" || value === null || value instanceof Number) return value;
   // A map of optional values whose keys are 0, 1, 2 and so on is an array with methods.
   if (Array.isArray(value) && !("has" in value)) return Array.from(value, createScratchState);
   const read = (copy: Record<PropertyKey, unknown>, key: PropertyKey): unknown => {

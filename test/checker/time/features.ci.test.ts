@@ -10,6 +10,7 @@ import { prove } from "../../../checker/prove/prove.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { createErrorLocator } from "../../../checker/source/error-location.ts";
+import { SOURCE } from "../../../checker/time/time-holders.ts";
 import {
   boolean,
   breaks,
@@ -19,12 +20,14 @@ import {
   instance,
   instant,
   leadsTo,
+  listOf,
   mapOf,
   mutant,
   oneOf,
   optional,
   ordered,
   range,
+  record,
   sentMessages,
   setOf,
   spec,
@@ -509,5 +512,46 @@ describe("a spec with instants", () => {
     const line = lines.findIndex((text) => text.includes("const isEven")) + 1;
     const locate = createErrorLocator(periodic, import.meta.url, import.meta.dirname);
     expect(locate(message!, undefined)).toBe(`features.ci.test.ts:${line}`);
+  });
+
+  test.each([
+    ["a guard", (typo: Untyped) => ({ guard: typo, effect: () => {} })],
+    ["an effect", (typo: Untyped) => ({ effect: (s: Untyped) => void typo(s) })],
+  ])("has an error at the line of a typo in %s", async (_, createAction) => {
+    const misspelled = (s: Untyped) => s.now + s.limits.ttl > s.now;
+    const subject = create({ actions: { renew: createAction(misspelled) } });
+    const { message, stack }: Untyped = await check(subject);
+    const lines = readFileSync(new URL(import.meta.url), "utf8").split("\n");
+    const line = lines.findIndex((text) => text.includes("const misspelled")) + 1;
+    const locate = createErrorLocator(subject, import.meta.url, import.meta.dirname);
+    expect(locate(message!, stack)).toBe(`features.ci.test.ts:${line}`);
+  });
+
+  test("is told that an edit of a row is lost after the row has moved", async () => {
+    const Job = record({ at: instant });
+    const start = (s: Untyped) => {
+      const job = s.queue.shift();
+      s.running = job;
+      job.at = s.now + 1;
+    };
+    const subject = create({
+      state: { queue: listOf(Job, { atMost: 1 }), running: optional(Job) },
+      init: { queue: [{ at: 0 }], running: null },
+      actions: { start: { guard: (s: Untyped) => s.queue.length > 0, effect: start } },
+    });
+    expect((await check(subject)).message).toMatch(/after it has moved it to running/);
+  });
+
+  test("has no pass if an effect does something else as written than as a copy", async () => {
+    // Only a view has this member, which no real effect would look for.
+    const stamp = (s: Untyped) => {
+      s.until = s.now + (s[SOURCE] === undefined ? 1 : 2);
+    };
+    const subject = create({
+      state: { until: instant },
+      init: { until: 0 },
+      actions: { stamp: { effect: stamp } },
+    });
+    expect((await check(subject)).message).toMatch(/gives until another value/);
   });
 });

@@ -5,7 +5,7 @@ import { checkWithoutAudits } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { searchForAllTime } from "../../../checker/time/all-time.ts";
-import { isLarge, listSeeds, seedCount } from "../../large.ts";
+import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../large.ts";
 import { expectBisimulation } from "./expect-bisimulation.ts";
 import { buildTimedInstance, generateTimedSpec, MAX_WAIT_TICKS } from "./timed-specs.ts";
 
@@ -55,6 +55,28 @@ describe("the check for all time", () => {
     },
     600_000,
   );
+
+  test("proves with merged messages no invariant that a search up to a horizon breaks", async () => {
+    const verdicts = new Set<string>();
+    const hasBoth = () => verdicts.has("verified") && verdicts.has("violated");
+    for (const seed of listSeedsUntil(SEEDS.length / 2, hasBoth)) {
+      const text = generateTimedSpec(seed, "signals");
+      const source = `seed ${seed}: ${JSON.stringify(text, null, 1)}`;
+      const plain = await checkWithoutAudits(buildTimedInstance(text, 10), OPTIONS);
+      for (const property of text.invariants.map((_, i) => `invariant${i}`)) {
+        const options: Untyped = {
+          workers: 1,
+          states: 30_000,
+          engine: "merged",
+          properties: [property],
+        };
+        const { verdict } = await checkWithoutAudits(buildTimedInstance(text), options);
+        verdicts.add(verdict);
+        if (listBroken(plain).includes(property)) expect(verdict, source).not.toBe("verified");
+      }
+    }
+    expect(hasBoth()).toBe(true);
+  }, 600_000);
 
   test("finds a violation of liveness exactly if a run up to a horizon stalls or waits very long", async () => {
     const verdicts = new Set<boolean>();

@@ -15,7 +15,7 @@ import {
 } from "../../../specs/language/index.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 
-export type Flavor = "fields" | "messages" | "lists" | "liveness";
+export type Flavor = "fields" | "messages" | "lists" | "liveness" | "signals";
 
 const PHASES = 3;
 /** No generated spec that reaches its goal at all takes this many ticks for it. */
@@ -75,6 +75,22 @@ export const generateTimedSpec = (seed: number, flavor: Flavor) => {
       effect: `s.network.consume(m); if (${test(() => "m.at")}) { ${store(() => "m.at")} ${move()} }`,
     };
   }
+  // A signal holds no instant, so signals can be merged.
+  if (flavor === "signals") {
+    actions.send = {
+      guard: `s.network.size < 2 && s.phase === ${random(PHASES)} && ${test()}`,
+      effect: `s.network.send({ type: "Signal", from: "p", to: "p" }); ${store()}`,
+    };
+    actions.receive = {
+      receives: true,
+      guard: pick(
+        () => "true",
+        test,
+        () => `s.network.every(() => ${test()})`,
+      ),
+      effect: `s.network.consume(m); if (${test()}) { ${store()} ${move()} }`,
+    };
+  }
   if (flavor === "lists") {
     actions.append = { guard: "s.rows.length < 2", effect: `s.rows.push({ at: ${value()} });` };
     actions.edit = {
@@ -114,7 +130,7 @@ export const buildTimedInstance = (text: TimedSpec, horizon?: number): Untyped =
   const Time = horizon === undefined ? instant : range(0, horizon + 2);
   const network = (text.isOrdered ? ordered : unordered)({
     between: oneOf("p"),
-    messages: { Stamp: { at: Time } },
+    messages: (text.flavor === "signals" ? { Signal: {} } : { Stamp: { at: Time } }) as Untyped,
     atMost: 2,
   });
   const isLive = text.flavor === "liveness";

@@ -1,5 +1,6 @@
 // Ways to use an instant in JavaScript: those that the checker accepts, and those that it refuses.
 
+import { match, P } from "ts-pattern";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import {
   equal,
@@ -19,6 +20,7 @@ import {
 } from "../../../specs/language/index.ts";
 
 const Key = oneOf("x", "y");
+const Row = record({ key: Key, at: instant });
 const TTL = 2;
 
 const STATES: Record<
@@ -38,8 +40,8 @@ const STATES: Record<
     (s, key) => void (s.row = { key, at: s.now, seen: [] }),
   ],
   list: [
-    { rows: listOf(record({ key: Key, at: instant }), { atMost: 2 }) },
-    { rows: [] },
+    { rows: listOf(Row, { atMost: 2 }), spare: optional(Row) },
+    { rows: [], spare: null },
     (s, key) => void (s.rows = [...s.rows.slice(-1), { key, at: s.now }]),
   ],
   variant: [
@@ -90,6 +92,17 @@ class Deadline {
   }
   isAt(other: Deadline) {
     return this.at === other.at;
+  }
+}
+class Span {
+  readonly start: number;
+  readonly end: number;
+  constructor(start: number, end: number) {
+    this.start = start;
+    this.end = end;
+  }
+  get isEmpty() {
+    return this.start === this.end;
   }
 }
 const context: Untyped = { inner: {} };
@@ -152,6 +165,27 @@ export const ACCEPTED: Case[] = [
   ["a spread instant", "map", (s) => Object.keys({ ...s.at.x }).length],
   ["the constructor of an instant", "map", (s) => s.at.x.constructor === Number],
   ["a test for a method of numbers", "map", (s) => typeof s.at.x.toFixed === "function"],
+  ["Object.is", "map", (s) => Object.is(s.at.x, s.now)],
+  [
+    "ts-pattern's match",
+    "variant",
+    (s) =>
+      match<Untyped>(s.mode)
+        .with({ type: "Idle" }, () => 0)
+        .with({ span: ["x", P.when((at: Untyped) => isExpired(at, s.now))] }, () => 2)
+        .with({ span: ["y", P.number.select()] }, (at: Untyped) => (at + 1 < s.now ? 3 : 4))
+        .otherwise(() => 5),
+  ],
+  [
+    "an edit of a stored copy",
+    "list",
+    (s) => {
+      if (s.rows.length === 0) return;
+      s.spare = s.rows[0];
+      s.spare.at = s.now;
+      return s.rows[0].at === s.now;
+    },
+  ],
   ["typeof", "map", (s) => typeof s.at.x === "number"],
   [
     "a map that is an array",
@@ -315,7 +349,18 @@ export const REFUSED: [...Case, message: RegExp][] = [
     },
     /gives a variable outside the function a value/,
   ],
-  ["Object.is", "map", (s) => Object.is(s.at.x, s.now), /gives an instant to is/],
+  [
+    "a class with a getter",
+    "map",
+    (s) => new Span(s.at.x, s.now).isEmpty,
+    /gives an instant to new Span/,
+  ],
+  [
+    "a write to a tuple",
+    "variant",
+    (s) => void (s.mode.type === "Busy" && (s.mode.span[1] = s.now)),
+    /modifies an immutable value/,
+  ],
   [
     "a sort without a comparator",
     "array",

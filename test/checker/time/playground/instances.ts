@@ -67,6 +67,9 @@ const pings = ({ fault }: { fault: "network" | "crash" | "connection" }) => {
   return spec(definition);
 };
 
+/** The minifier turns that switch into a comparison, and the playground has no other packages. */
+const ONLY_IN_NODE = ["a switch", "ts-pattern's match"];
+
 const listInstances = (module: object) =>
   Object.entries(module).filter(([, value]) => typeof value !== "function");
 
@@ -76,8 +79,7 @@ export const INSTANCES: Record<string, Untyped> = Object.fromEntries([
     `pings with a fault of the ${fault}`,
     instance(pings, { fault }),
   ]),
-  // The minifier turns that switch into a comparison, which is accepted.
-  ...[...ACCEPTED, ...REFUSED.filter(([title]) => title !== "a switch")].map(
-    ([title, state, run]) => [title, create(state, run)],
-  ),
+  ...[...ACCEPTED, ...REFUSED]
+    .filter(([title]) => !ONLY_IN_NODE.includes(title))
+    .map(([title, state, run]) => [title, create(state, run)]),
 ]);
