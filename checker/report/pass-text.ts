@@ -13,6 +13,7 @@ import { describeConditions } from "./condition-text.ts";
 import type { ReportContext } from "./context.ts";
 import { listLimitingBounds } from "./merged-text.ts";
 import { summarizeSkippedChecks } from "./skipped-text.ts";
+import { describeStops } from "./stop-text.ts";
 import { fitRows, joinNames, type Row, type Wordings } from "./text-layout.ts";
 
 export const buildPassRows = (result: Result, context: ReportContext): Row[] =>
@@ -46,11 +47,11 @@ const describeProperties = (result: Result): string[] => {
   const declared = held
     .filter(([, { kind }]) => kind !== "deadlock" && kind !== "witness")
     .map(([name, property]) => ({ name, note: qualify(name, property, result) }));
-  const deadlock = held.some(([, { kind }]) => kind === "deadlock") ? ["no deadlock"] : [];
+  const deadlock = held.some(([, { kind }]) => kind === "deadlock") ? describeStops(result) : [];
   if (declared.length === 0) {
     // With `--property`, a witness may be all that was asked for.
     const reached = held.filter(([, { kind }]) => kind === "witness").map(([name]) => name);
-    if (deadlock.length > 0) return ["no deadlock, and nothing else was checked"];
+    if (deadlock.length > 0) return [`${deadlock[0]}, and nothing else was checked`];
     return reached.length > 0 ? [`the witness ${joinNames(reached)}`] : [];
   }
   const format = ({ name, note }: (typeof declared)[number]) => name + note;

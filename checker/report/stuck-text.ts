@@ -1,6 +1,7 @@
 // Words what is reported about a stuck run, from whose last state a goal can no longer be reached.
 
 import type { AnySpec } from "../../specs/language/index.ts";
+import { hasWrittenTerminal } from "../model/definition/idle.ts";
 import type { Trace, Wait } from "../result.ts";
 import { decodeEscapes, type OriginalTextFinder } from "../source/original-text.ts";
 import { describeRead } from "./read-text.ts";
@@ -18,7 +19,7 @@ export const isStuckRun = ({ why }: Trace): boolean => why?.waiting !== undefine
 
 /** Says what to write if the author means the spec to stay in such a state. */
 export const formatTerminalAdvice = (spec: AnySpec | undefined): string => {
-  const hasTerminal = spec?.terminal !== undefined && !Reflect.get(spec.terminal, "isGenerated");
+  const hasTerminal = spec !== undefined && hasWrittenTerminal(spec);
   const edit = hasTerminal
     ? "add it to terminal: (s) => … || …"
     : "declare it with terminal: (s) => …";

@@ -155,6 +155,7 @@ export const toAbsoluteTrace = (
     verdict: trace.verdict,
     ...(kind && { kind, property: trace.property! }),
     ...(why?.error !== undefined && { error: why.error }),
+    refusedWork: why?.refusedWork,
     ...(loop !== undefined && {
       lasso: { forced: [], ...why, loop } as NonNullable<TraceClaim["lasso"]>,
     }),

@@ -76,6 +76,8 @@ export interface Part<F extends Fields = any, Reads = unknown, Writes = unknown,
   readonly shared?: boolean;
   /** Whether this member of `by` holds something. With it, kinds of process that have the same id are told apart. */
   isHeldBy?(variable: any, id: any): boolean;
+  /** Whether it holds a message that nobody has handled. A program is not idle then. */
+  readonly hasWaitingMessage?: (variable: any) => boolean;
   /** Whether the process must still commit or roll back. It is an error if it has ended. */
   hasOpenTransaction?(variable: any, client: Client): boolean;
   /** With this, traces show each call. It returns the types of those arguments and results that may hold ids. */

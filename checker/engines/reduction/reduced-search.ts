@@ -197,7 +197,8 @@ export const createReducedSearch = (
 /** Returns the proof, or the reason why there is none. */
 const tryProof = (model: Model, budget: ProofBudget): Proof | string => {
   if (hasLiveness(model)) return "liveness properties need every step";
-  if (needsStateGraph(model)) return "the check of deadlines needs every step";
+  if (model.clocks?.length) return "the check of deadlines needs every step";
+  if (needsStateGraph(model)) return "the check for refused requests needs every step";
   if (model.symmetric.length > 0) return "symmetry reduction is in use";
   try {
     return runWithWatchdog(() => buildProof(model, budget));

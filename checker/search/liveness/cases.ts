@@ -44,10 +44,10 @@ export const buildStuckFinding = (
 });
 
 /** Runs a task, and converts what it yields at each pause. */
-export function* mapProgress<P, T>(
+export function* mapProgress<P, T, Q = LivenessProgress>(
   task: Generator<P, T>,
-  toProgress: (progress: P) => LivenessProgress,
-): Generator<LivenessProgress, T> {
+  toProgress: (progress: P) => Q,
+): Generator<Q, T> {
   let step = task.next();
   for (; !step.done; step = task.next()) yield toProgress(step.value);
   return step.value;

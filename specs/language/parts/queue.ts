@@ -83,6 +83,7 @@ export const queue = <V, Id extends PropertyKey>(
     by,
     shared: readSharedOption("queue", options),
     isHeldBy: (q, id) => q.inFlight[id] !== null,
+    hasWaitingMessage: (q) => q.waiting.length > 0 || by.values.some((consumer) => q.inFlight[consumer] !== null),
     fields: { waiting: listOf(of, { atMost }), inFlight: mapOf(by, optional(of)) },
     init: { waiting: [], inFlight: null },
     ...(visibilityTimeout && { actions: { Expires: expires } }),

@@ -61,7 +61,9 @@ const describeVerdict = (data: TraceData): Child => {
     case "deadlock":
       return [
         el("span", { class: "wrong" }, "Deadlock"),
-        ` after step ${last}: no action of the protocol is enabled`,
+        data.why?.refusedWork
+          ? ` after step ${last}: ${data.why.refusedWork.join(", ")} can never happen again`
+          : ` after step ${last}: no action of the protocol is enabled`,
       ];
     case "step":
       return [property, ` is violated by step ${last}`];
