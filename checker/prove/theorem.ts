@@ -128,7 +128,7 @@ const describeCuts = async ({ system, solver }: Task, facts: readonly Fact[]) =>
     )
     .map((leaf) => `${formatLeafName(leaf)} up to ${formatCondition(system, leaf.domain.hi!)}`);
   return [
-    `a run ends where within cuts off a step that leaves the types${ranges.length > 0 ? `: ${ranges.join(", ")}` : ""}`,
+    `a run ends where a bound cuts off a step that leaves the types${ranges.length > 0 ? `: ${ranges.join(", ")}` : ""}`,
   ];
 };
 

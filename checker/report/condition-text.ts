@@ -58,7 +58,7 @@ const RULES: readonly (readonly [RegExp, (names: string[]) => Condition])[] = [
   ],
   [/^timers are about equally fast/, () => ({ phrase: "timers are equally fast" })],
   [/^requests after the recovery are not checked/, () => ({ ends: "requests" })],
-  [/^beyond faultsWithin, these timeouts happen only/, () => ({ ends: "early timeouts" })],
+  [/^beyond .*, these timeouts happen only/, () => ({ ends: "early timeouts" })],
   // These say how to read the spec, and are no conditions of the verdict.
   [
     / needs a timeout even if no fault happens$| each time its loop starts again|^to keep a local's value/,

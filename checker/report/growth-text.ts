@@ -4,7 +4,7 @@ import type { Result } from "../result.ts";
 import { escapeControlCharacters, formatCount, type Row } from "./text-layout.ts";
 
 const UNFINISHED_RECOVERY =
-  "the states within faultsWithin are complete. The proof that the design recovers from them is not";
+  "the states within the bound are complete. The proof that the design recovers from them is not";
 
 export const buildGrowthRows = ({ growth, resetAdvice, states, merged }: Result): Row[] => {
   if (resetAdvice !== undefined) return [["try", escapeControlCharacters(resetAdvice)]];

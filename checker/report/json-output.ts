@@ -20,6 +20,7 @@ export const formatResultJson = (
     exactGenerated: result.exactGenerated,
     depth: result.depth,
     cut: result.cut,
+    faultBound: result.faultBound,
     seconds: result.seconds,
     statesPerSecond: result.statesPerSecond,
     generatedPerSecond: result.generatedPerSecond,

@@ -77,30 +77,29 @@ const describeUntaken = ({ strength, actions }: Result): string[] => {
 };
 
 /** For example "promised = 3 with faults; the recovery needs 4". */
-const describeRecovery = ({ properties }: Result): string[] => {
+const describeRecovery = ({ properties, faultBound = "the bound" }: Result): string[] => {
   const recoveries = Object.values(properties).flatMap(({ recovery }) => recovery ?? []);
   if (recoveries.length === 0) return [];
   const findMax = (get: (one: (typeof recoveries)[number]) => Record<string, number>) =>
     new Map(recoveries.flatMap((one) => Object.entries(get(one))).sort(([, a], [, b]) => a - b));
   const [within, highest] = [findMax((one) => one.highestWithin), findMax((one) => one.highest)];
-  if (within.size === 0) return ["faultsWithin"];
+  if (within.size === 0) return [faultBound];
   // Several variables often hold the same term, under the same name.
   const bounds = new Set(
     Array.from(within, ([name, value]) => `${name.split("].").at(-1)} = ${value}`),
   );
   const needs = `the recovery needs ${Math.max(...highest.values())}`;
-  return [
-    `${joinNames([...bounds])} with faults; ${needs}`,
-    `faultsWithin; ${needs}`,
-    "faultsWithin",
-  ];
+  return [`${joinNames([...bounds])} with faults; ${needs}`, `${faultBound}; ${needs}`, faultBound];
 };
 
 const describeBounds = (result: Result, hasWithin = false): string[] => {
-  const recovery = describeRecovery(result);
-  const names = listLimitingBounds(result, hasWithin).filter(
-    (name) => recovery.length === 0 || !name.startsWith(FAULT_BOUND),
-  );
+  const { faultBound = FAULT_BOUND } = result;
+  const limiting = listLimitingBounds(result, hasWithin);
+  const proved = describeRecovery(result);
+  // The name of the counters' bound is their values, so it needs no "the bound" before it.
+  const hasCounterCut = result.faultBound !== undefined && limiting.includes(faultBound);
+  const recovery = proved.length === 0 && hasCounterCut ? [faultBound, "the counters"] : proved;
+  const names = limiting.filter((name) => recovery.length === 0 || !name.startsWith(faultBound));
   if (names.length === 0) return recovery;
   const named = `the ${names.length === 1 ? "bound" : "bounds"} ${joinNames(names)}`;
   if (recovery.length > 0)

@@ -18,18 +18,17 @@ export const describeRecoveryScope = (hasOtherBounds = false, limits?: readonly 
   ].join(", ");
 
 /** Says how high the terms may rise, and what is not checked there. */
-export const buildRecoveryRow = ({ properties }: Result): Row => {
+export const buildRecoveryRow = ({ properties, faultBound = "the bound" }: Result): Row => {
   const recoveries = Object.values(properties).flatMap(({ recovery }) => recovery ?? []);
   if (recoveries.length === 0) return ["recovery", ""];
   const highest = new Map(
     recoveries.flatMap((one) => Object.entries(one.highest)).sort(([, a], [, b]) => a - b),
   );
   const rises = Array.from(highest, ([name, value]) => `${name} rises to at most ${value}`);
-  const parts = [...(rises.length > 0 ? [rises.join(", ")] : []), UNCHECKED];
+  const unchecked = `only liveness is proved beyond ${faultBound}, and invariants are not`;
+  const parts = [...(rises.length > 0 ? [rises.join(", ")] : []), unchecked];
   return ["recovery", escapeControlCharacters(parts.join("; "))];
 };
-
-const UNCHECKED = "only liveness is checked beyond faultsWithin, and invariants are not";
 
 /** The headline below the trace. */
 export const formatRise = ({ number, rounds, values, limit }: RisingNumber): string => {
@@ -88,7 +87,9 @@ const adviseOnRise = (rising: RisingNumber, spec: AnySpec | undefined): string =
     );
     return `requests keep coming in this run. If the goal only has to be reached once they stop, give the spec finitelyOften: [${entries.join(", ")}]. That hides starvation from every property: a design that never reaches its goal under steady requests then passes`;
   }
-  const change = limit?.action ? `remove that limit` : `widen the type of ${number}`;
+  const change = limit?.action
+    ? `remove that limit`
+    : `give ${number} a higher counter or a wider range`;
   return `to tell, ${change}. A design that only needs more rounds is then verified. If the run only gets longer, it is a livelock, unless each round uses up something that must run out, such as old copies of a message`;
 };
 

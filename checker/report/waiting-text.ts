@@ -18,7 +18,7 @@ const CAUSES: Readonly<Record<UntakenStep["cause"], string>> = {
 };
 
 const describeUsedUp = (number: string): string =>
-  `this guard has used up the range of ${number}. If the real system has no such limit, remove it, and bound the number with faultsWithin`;
+  `this guard has used up the range of ${number}. If the real system has no such limit, remove it, and declare the number as a counter`;
 
 const formatSection = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [heading, ...indent(lines, 2)];

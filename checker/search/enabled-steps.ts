@@ -17,6 +17,7 @@ import type {
   Parameter,
 } from "../model/definition/model.ts";
 import type { Untyped } from "../model/schema/schema.ts";
+import { nameBound } from "../model/semantics/fault-bound.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
@@ -103,7 +104,7 @@ export const evaluateStep = (
   }
   const after = applyOrCut(model, action, state, args);
   if (after instanceof CutStep)
-    return { action, args, reason: `the bound ${after.bound} cuts it off` };
+    return { action, args, reason: `the bound ${nameBound(model, after.bound)} cuts it off` };
   const bound = evaluator.findFailedAllow(state, after, { name: action.name, args });
   return bound === undefined
     ? { action, args, after }

@@ -6,6 +6,7 @@ import { discardArrays } from "../engines/compiled/state/accessors/array-accesso
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { listLivenessNames, type Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
+import { nameBound } from "../model/semantics/fault-bound.ts";
 import { listLossyNetworks } from "../model/state/leaves.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { PropertyKind, PropertyResult, Trace } from "../result.ts";
@@ -104,7 +105,7 @@ const summarizeRuns = (
     stepsPerSecond: seconds > 0 ? Math.round(steps / seconds) : 0,
     ended: { depth, nothing, bounds, ...(liveness && { repeated }) },
     ...(liveness && { liveness: { settled: liveness.settled, unchecked: listUnchecked(model) } }),
-    cut: Object.fromEntries(cutBy.map(({ name }, i) => [name, space.cut[i]])),
+    cut: Object.fromEntries(cutBy.map(({ name }, i) => [nameBound(model, name), space.cut[i]])),
     actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, actionCounts[i]])),
     offeredOnly: listUntaken(STEP_OUTCOME.cut | STEP_OUTCOME.unchanged),
     ...(alwaysCut.length > 0 && { alwaysCut }),

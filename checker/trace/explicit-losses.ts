@@ -9,7 +9,12 @@
 //     answer(a)                   ask(b)
 //                                 lose(b)
 import { ignoreSpecErrors, tryPredicate } from "../model/call-spec.ts";
-import type { Model, ModelAction } from "../model/definition/model.ts";
+import {
+  hasFaultBound,
+  type Model,
+  type ModelAction,
+  type WithinBound,
+} from "../model/definition/model.ts";
 import { getMessageSchema, type NetworkSchema, type Untyped } from "../model/schema/schema.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { toJson } from "../model/semantics/json.ts";
@@ -69,7 +74,7 @@ export const replaceDropsWithLosses = (
     .slice(0, count)
     .map((step) => ({ step, dropped: listDroppedMessages(model, step) }));
   if (plan.every(({ dropped }) => dropped.length === 0)) return undefined;
-  const rewriter = new RunRewriter(liftFaultBound(model), steps[count - 1].after);
+  const rewriter = new RunRewriter(model, steps[count - 1].after);
   const rewritten = ignoreSpecErrors(() => rewriter.follow(initial, plan));
   return rewritten && { initial, steps: [...rewritten, ...steps.slice(count)] };
 };
@@ -79,13 +84,16 @@ const receivesMessage = ({ parameters }: ModelAction): boolean =>
 
 class RunRewriter {
   readonly #model: Model;
+  readonly #faultBound: WithinBound | undefined;
   readonly #evaluator: PropertyEvaluator;
   readonly #endKey: string;
   readonly #losses: readonly ModelAction[];
   #triedSteps = 0;
 
-  constructor(model: Model, end: PlainState) {
+  constructor(bounded: Model, end: PlainState) {
+    const model = liftFaultBound(bounded);
     this.#model = model;
+    this.#faultBound = hasFaultBound(bounded) ? bounded.within.at(-1) : undefined;
     this.#evaluator = new PropertyEvaluator({ ...model, refinements: [] });
     this.#endKey = getStateKey(model.variables, end);
     this.#losses = model.actions.filter(
@@ -145,9 +153,8 @@ class RunRewriter {
     const after = applyOrCut(model, action, before, args);
     if (after instanceof CutStep) return undefined;
     const step = { action, args, before, after };
-    const { faultsWithin } = model.instance.options;
     const isRuledOut =
-      (action.role === "fault" && tryPredicate(() => faultsWithin?.(before)) === false) ||
+      (action.role === "fault" && tryPredicate(() => this.#faultBound?.holds(before)) === false) ||
       this.#evaluator.findFailedAllow(before, after, { name: action.name, args }) !== undefined ||
       this.#evaluator.findFailedWithin(after) !== undefined ||
       listDroppedMessages(model, step).length > 0;

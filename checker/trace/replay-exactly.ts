@@ -2,7 +2,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
-import { liftFaultBound } from "../model/semantics/fault-bound.ts";
+import { liftFaultBound, liftStateBounds } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { rejectStoppedSteps } from "../model/semantics/stopped-steps.ts";
 import type { Trace } from "../result.ts";
@@ -52,8 +52,9 @@ export const buildTraceModel = (
   instance: Instance<AnySpec>,
 ): Model => {
   const model = buildModel(instance, property === undefined ? undefined : [property], false);
-  // Only a run that misses a goal of liveness may go on beyond `faultsWithin`.
-  return loop === undefined && why?.rising === undefined ? model : liftFaultBound(model);
+  // Only a run that misses a goal of liveness may go on beyond a bound.
+  if (why?.rising !== undefined) return liftStateBounds(model);
+  return loop === undefined ? model : liftFaultBound(model);
 };
 
 export const refute = (error: unknown): ReplayResult => ({

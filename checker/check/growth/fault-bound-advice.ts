@@ -6,6 +6,7 @@ import { tryPredicate } from "../../model/call-spec.ts";
 import { hasFaultBound, type Model } from "../../model/definition/model.ts";
 import { editLeaf } from "../../model/semantics/edit-leaf.ts";
 import { buildState } from "../../model/state/build-state.ts";
+import { listCounterTypes } from "../../model/state/counters.ts";
 import { listLeaves } from "../../model/state/leaves.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
@@ -26,6 +27,7 @@ export const listBoundedNumbers = (model: Model, runs: SampledRuns): NumberField
 
 export const suggestLowerFaultBound = (model: Model, numbers: readonly NumberField[]): string[] => {
   if (!hasFaultBound(model)) return [];
+  if (model.instance.options.faultsWithin === undefined) return suggestLowerCounters(model);
   const range = numbers.length === 1 ? findAllowedRange(model, numbers[0]) : undefined;
   // No lower bound would have the initial state in it.
   if (range !== undefined && range.highest === range.initial) return [];
@@ -37,6 +39,14 @@ export const suggestLowerFaultBound = (model: Model, numbers: readonly NumberFie
     `${change}. That hides every bug that needs a later fault. Keep the spare values of the type, which the recovery needs`,
   ];
 };
+
+const suggestLowerCounters = ({ variables }: Model): string[] =>
+  listCounterTypes(variables)
+    .filter(({ bound }) => bound > 1)
+    .map(
+      ({ name, bound }) =>
+        `lower ${name} from counter(${bound}) to counter(${bound - 1}). That hides every bug that needs a later fault`,
+    );
 
 /** Raises the number in the initial state until the bound fails. */
 const findAllowedRange = (

@@ -177,7 +177,9 @@ const numberValues = (location: string, declared: Untyped): NumberedValues => {
     throw new SpecError(
       `${location} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,
     );
-  return { count: values.length, valueAt: (index) => values[index] };
+  // No run starts in the spare values of a counter.
+  const count = declared.kind === "range" ? (declared.bound ?? Infinity) + 1 : Infinity;
+  return { count: Math.min(count, values.length), valueAt: (index) => values[index] };
 };
 
 /** Numbers the combinations of the parameters of `init` in declared order. */

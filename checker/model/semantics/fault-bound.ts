@@ -1,16 +1,26 @@
-// The option `faultsWithin`. To a search it is one more bound of `within`, and always the last, so that
-// any other bound cuts a step off first. Only the checks of liveness look beyond it.
+// The bound of the counters, and the option `faultsWithin`. To a search they are one more bound of `within`, and
+// always the last, so that any other bound cuts a step off first.
 import { FAULT_BOUND, hasFaultBound, type Model } from "../definition/model.ts";
 import { areLimitsLifted, runWithoutLimits } from "../schema/bounds.ts";
+import { describeCounters } from "../state/counters.ts";
 import { listNumberFields, type NumberField } from "../state/numbers.ts";
 import { findCutStep } from "./overflow.ts";
 
+/** Only the result of a step that does not fit the types is evaluated with the limits lifted (overflow.ts). */
+const FITS_TYPES = { name: FAULT_BOUND, holds: () => !areLimitsLifted() };
+
 /** Returns a model in which that bound cuts off only the steps that do not fit the types. */
-export const liftFaultBound = (model: Model): Model => {
-  if (!hasFaultBound(model)) return model;
-  // Only the result of such a step is evaluated with the limits lifted (overflow.ts).
-  const fitsTypes = { name: FAULT_BOUND, holds: () => !areLimitsLifted() };
-  return { ...model, within: [...model.within.slice(0, -1), fitsTypes] };
+export const liftFaultBound = (model: Model): Model =>
+  hasFaultBound(model) ? { ...model, within: [...model.within.slice(0, -1), FITS_TYPES] } : model;
+
+/** Does the same for all bounds of `within`. */
+export const liftStateBounds = (model: Model): Model => ({ ...model, within: [FITS_TYPES] });
+
+/** Returns what a result calls a bound. Someone who has declared a counter may never have met `faultsWithin`. */
+export const nameBound = ({ variables, instance }: Model, name: string): string => {
+  const counters = name === FAULT_BOUND ? describeCounters(variables) : undefined;
+  if (counters === undefined) return name;
+  return instance.options.faultsWithin === undefined ? counters : `${counters} and ${name}`;
 };
 
 /** Returns the number for which a step has no value left, if no other bound cuts that step off. */

@@ -26,6 +26,8 @@ export interface Domain {
   readonly title?: string;
   /** Whether these are the indexes or lengths of a list, and not a range that the spec declares. */
   readonly isOfList?: boolean;
+  /** Whether it is a `counter`, so that a step beyond `hi` ends a run, and is no error. */
+  readonly isCounter?: boolean;
 }
 
 /** A function symbol. An `unknown` one stands for a value that is ignored or freely chosen. */

@@ -46,7 +46,8 @@ export const listLiteralDomains = (type: Untyped, isEnumerated: boolean): string
       return isSymbolic(type.size) ? [] : [`ids(${formatValues([type.title, type.size])})`];
     case "range": {
       const limits = [type.least, type.greatest];
-      return limits.some(isSymbolic) ? [] : [`range(${formatValues(limits)})`];
+      if (limits.some(isSymbolic)) return [];
+      return [type.bound === undefined ? `range(${formatValues(limits)})` : type.title];
     }
     case "oneOf":
       return isEnumerated ? [`oneOf(${formatValues(type.values)})`] : [];

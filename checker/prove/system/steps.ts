@@ -5,7 +5,7 @@ import type { Untyped } from "../../model/schema/schema.ts";
 import type { Expr, Variable } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { assign } from "../state/assign.ts";
-import { declareLeaves, describeType, type Leaf } from "../state/leaves.ts";
+import { declareLeaves, describeType, describeUpperLimit, type Leaf } from "../state/leaves.ts";
 import {
   getField,
   isLocated,
@@ -235,6 +235,12 @@ export const describeFinalOverflows = ({
 }: Pick<Step, "store" | "isTaken">): Expr => {
   const changed = [...store.changed.keys()].filter(({ kind }) => kind === "value");
   return T.any(changed.map((leaf) => T.and(isTaken, T.not(store.after(describeType(leaf))))));
+};
+
+/** Says that a counter is beyond the end of its type when the effect has ended. */
+export const describeSpentCounters = ({ store }: Pick<Step, "store">): Expr => {
+  const counters = [...store.changed.keys()].filter(({ domain }) => domain.isCounter);
+  return T.any(counters.map((leaf) => T.not(store.after(describeUpperLimit(leaf)))));
 };
 
 /** A set rejects a member at once. Numbers and the lengths of lists count when the effect ends. */

@@ -35,7 +35,9 @@ export const union = <const T extends readonly ValueType<any>[]>(...members: T):
     ...atoms.map(String),
     ...(of === undefined ? [] : lists[members.indexOf(of)].map((value) => nameOfMember(value))),
   ]);
-  return createDomain("union", title, lists.flat() as ValueOf<T[number]>[], { of, atoms, nameOf });
+  // A union with a counter is one too.
+  const bound = members.map((member) => (member as { bound?: number }).bound).find((one) => one !== undefined);
+  return createDomain("union", title, lists.flat() as ValueOf<T[number]>[], { of, atoms, nameOf, ...(bound && { bound }) });
 };
 
 /** Values must differ at run time, where ids are numbers, and in reports, where they are names. */

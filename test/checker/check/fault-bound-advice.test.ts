@@ -46,7 +46,7 @@ test.for(["merged", "auto"] as const)(
     const result = await checkQuickly(design, { engine, memory: 4 });
     expect(result.growth).toMatchObject({ isRecoveryUnfinished: true, factors: [] });
     expect(resultText(result)).toMatch(
-      /growth +the states within faultsWithin are complete.*\n +try +lower the bound on term in faultsWithin from 1 to 0/,
+      /growth +the states within the bound are complete.*\n +try +lower the bound on term in faultsWithin from 1 to 0/,
     );
   },
 );

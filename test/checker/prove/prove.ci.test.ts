@@ -58,7 +58,7 @@ test("the theorem states what varies, what is fixed, what is assumed and what is
     assumptions: [
       "no operation on a list fails",
       "atMost is large enough in seen, log",
-      "a run ends where within cuts off a step that leaves the types: count up to limit",
+      "a run ends where a bound cuts off a step that leaves the types: count up to limit",
     ],
     omitted: ["logIsEmpty"],
   });

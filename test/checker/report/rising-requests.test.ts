@@ -79,7 +79,7 @@ const checkPolling = (constants: Parameters<typeof polling>[0]) =>
 test("rounds that repeat a request get the advice to end it, and what that hides", async () => {
   const text = resultText(await checkPolling({}));
   expect(text).toMatch(/finitelyOften: \["nextPoll"\].*hides starvation/s);
-  expect(text).not.toContain("widen the type");
+  expect(text).not.toContain("a higher counter");
 });
 
 test.for([
@@ -92,7 +92,7 @@ test.for([
 
 test("rounds that repeat only a timeout get no advice about requests", async () => {
   const result = await checkQuickly(buildElection({ keepsVote: true }), { engine: "merged" });
-  expect(resultText(result)).toContain("widen the type");
+  expect(resultText(result)).toContain("a higher counter");
   expect(resultText(result)).not.toContain("finitelyOften");
 });
 

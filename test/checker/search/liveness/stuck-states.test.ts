@@ -404,16 +404,18 @@ describe("alwaysReachable", () => {
     expect((await simulate(ordered, { runs: 1 })).properties.canEnd.verdict).toBe("incomplete");
   });
 
-  test("a state that leads only to a bound leaves it undecided", async () => {
-    const climbing = () =>
+  test("a state that leads only to a bound leaves it undecided, unless the goal lies beyond", async () => {
+    const climbing = ({ top }: { top: number }) =>
       spec({
         name: "climbing",
         state: { n: range(0, 3) },
         init: { n: 0 },
-        actions: { climb: { effect: (s) => void (s.n = Math.min(s.n + 1, 3)) } },
+        actions: { climb: { effect: (s) => void (s.n = Math.min(s.n + 1, top)) } },
         liveness: { canTop: alwaysReachable((s) => s.n === 3) },
       });
-    expect(await check(instance(climbing, {}, { within: (s) => s.n < 2 }))).toMatchObject({
+    const climbTo = (top: number) => check(instance(climbing, { top }, { within: (s) => s.n < 2 }));
+    expect((await climbTo(3)).verdict).toBe("verified");
+    expect(await climbTo(2)).toMatchObject({
       verdict: "incomplete",
       message: expect.stringMatching(
         /nothing is known about canTop: from the start, .* cut off climb\. Raise the bound/,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText } from "../../../../checker/index.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { boolean, loses, range } from "../../../../specs/language/index.ts";
+import { boolean, counter, listOf, loses, range } from "../../../../specs/language/index.ts";
 import { listSkippedMessages } from "../../../support/result-details.ts";
 import {
   ASK,
@@ -23,14 +23,14 @@ const LOW_TERMS = { within: (s: Untyped) => s.term <= 2 };
 
 describe("the advice on a bound that cuts off fair steps", () => {
   test.for(["compiled", "merged", "auto"] as const)(
-    "offers faultsWithin once, and no guard, if a step raises a number: %s",
+    "offers a counter once, and no guard, if a step raises a number: %s",
     async (engine) => {
       const text = resultText(
         await check(build({ retry: step(isOpen, nextTerm) }, LOW_TERMS), { engine }),
       );
-      expect(text.match(/It raises term, so write faultsWithin in place of within/g)).toHaveLength(
-        1,
-      );
+      expect(
+        text.match(/It raises term, so remove that bound, and declare term as counter\(2\)/g),
+      ).toHaveLength(1);
       expect(text).not.toContain("guard");
     },
   );
@@ -39,21 +39,21 @@ describe("the advice on a bound that cuts off fair steps", () => {
     const ask = step(isOpen, (s) => [nextTerm(s), s.net.send(ASK)]);
     const result = await check(build({ ask }, { within: (s: Untyped) => s.net.size <= 1 }));
     expect(result.verdict).toBe("incomplete");
-    expect(result.message).not.toContain("faultsWithin");
+    expect(result.message).not.toContain("counter");
   });
 
-  test.for([
-    [3, true],
-    [8, false],
-  ] as const)("asks for a wider type only if it ends too soon: %i", async ([end, isAsked]) => {
-    const { message } = await check(build({ retry: step(isOpen, nextTerm) }, LOW_TERMS, {}, end));
-    expect(message!.endsWith("and let the type of term go up to 8")).toBe(isAsked);
+  test("offers faultsWithin and more room if the number is the length of a list", async () => {
+    const parts = { state: { log: listOf(boolean, { atMost: 3 }) }, init: { log: [] } };
+    const options = { within: (s: Untyped) => s.log.length <= 2 };
+    const append = step(isOpen, (s) => s.log.push(true));
+    const { message } = await check(build({ append }, options, parts));
+    expect(message).toContain("move that bound into faultsWithin, and give the list room");
   });
 
   test("names the bound to replace if it has a name", async () => {
     const options = { within: { lowTerms: LOW_TERMS.within } };
     const { message } = await check(build({ retry: step(isOpen, nextTerm) }, options));
-    expect(message).toMatch(/the bound lowTerms cuts off retry.*by a faultsWithin that keeps term/);
+    expect(message).toMatch(/the bound lowTerms cuts off retry.*declare term as counter/);
   });
 
   describe.for([
@@ -77,7 +77,7 @@ describe("the advice on a bound that cuts off fair steps", () => {
     const checkWith = (isBroken: boolean, bound: string) =>
       check(build(buildActions(isBroken), { [bound]: LOW_TERMS.within }, {}, 8));
 
-    const advice = "tick" in buildActions(false) ? "now: instant" : "write faultsWithin";
+    const advice = "tick" in buildActions(false) ? "now: instant" : "declare term as counter(2)";
 
     test("is not needed by the correct design, whose steps are followed beyond the bound", async () => {
       expect((await checkWith(false, "within")).verdict).toBe("verified");
@@ -93,6 +93,10 @@ describe("the advice on a bound that cuts off fair steps", () => {
     test("verifies the correct design once it is followed, but not the broken one", async () => {
       expect((await checkWith(false, "faultsWithin")).verdict).toBe("verified");
       expect((await checkWith(true, "faultsWithin")).risingRun).toBeDefined();
+      const checkCounter = (isBroken: boolean) =>
+        check(build(buildActions(isBroken), {}, { state: { term: counter(2) } }));
+      expect((await checkCounter(false)).verdict).toBe("verified");
+      expect((await checkCounter(true)).risingRun).toBeDefined();
     });
   });
 });
