@@ -58,6 +58,8 @@ export const simplifySideViolations = async (
 ): Promise<Evidence> => {
   const { foundWith, violations, error } = evidence;
   if (foundWith === undefined || violations.length === 0 || error !== undefined) return evidence;
+  // Such a run is shortened already, and fits no packed state.
+  if (evidence.isBeyondCounters) return evidence;
   const { omitNeedlessFaults } = await import("../engines/real/needless-faults.ts");
   const deadlineMs = realClock.now() + 1_000 * getSecondsWithOvertime(options, evidence.seconds);
   const simplify = (finding: Finding): Finding => {

@@ -11,6 +11,7 @@ import { createDefinitionFinder, type DefinitionFinder } from "../source/definit
 import { createErrorLocator, type ErrorLocator } from "../source/error-location.ts";
 import { createOriginalTextFinder, type OriginalTextFinder } from "../source/original-text.ts";
 import { findInstanceModule } from "../source/spec-location.ts";
+import { withCountersOf } from "../trace/beyond-counters.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { listPileUpRemedies } from "./pile-up-remedies.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
@@ -77,6 +78,7 @@ export const createReportContext = (
   colors: Colors,
 ): Omit<ReportContext, "getReplayCommand"> => {
   const module = findInstanceModule(instance);
+  const formatMessages = createMessageFormatter(instance);
   return {
     colors,
     spec: instance.spec,
@@ -84,7 +86,7 @@ export const createReportContext = (
     exemptWitnesses: listExemptWitnesses(instance.options),
     scenario: describeScenario(instance),
     hasWithin: instance.options.within !== undefined,
-    formatMessages: createMessageFormatter(instance),
+    formatMessages: (trace, hidden) => withCountersOf(trace, () => formatMessages(trace, hidden)),
     listRemedies: (trace) =>
       listPileUpRemedies(trace, () => buildModel(instance, undefined, false)),
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),

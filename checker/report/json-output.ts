@@ -56,6 +56,7 @@ export const formatResultJson = (
     merged: result.merged,
     foundWith: result.foundWith,
     foundByRandomRuns: result.foundByRandomRuns,
+    raisedCounters: result.raisedCounters,
     mismatches: result.mismatches,
   });
 };

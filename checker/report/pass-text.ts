@@ -4,7 +4,7 @@
 //     if     faults and early timeouts end, and accept keeps happening
 //     up to  promised = 3 with faults; the recovery needs 4
 //
-// `never taken` may be a fourth. Each row has several wordings, and gets the longest that fits.
+// `sampled` and `never taken` may follow. Each row has several wordings, and gets the longest that fits.
 // `--verbose` prints the rows of result-text.ts instead, and JSON has everything.
 import { FAULT_BOUND } from "../model/definition/model.ts";
 import type { PropertyResult, Result } from "../result.ts";
@@ -14,13 +14,14 @@ import type { ReportContext } from "./context.ts";
 import { listLimitingBounds } from "./merged-text.ts";
 import { summarizeSkippedChecks } from "./skipped-text.ts";
 import { describeStops } from "./stop-text.ts";
-import { fitRows, joinNames, type Row, type Wordings } from "./text-layout.ts";
+import { fitRows, formatCount, joinNames, type Row, type Wordings } from "./text-layout.ts";
 
 export const buildPassRows = (result: Result, context: ReportContext): Row[] =>
   fitRows([
     ["holds", describeProperties(result)],
     ["if", describeConditions(listAssumptions(result))],
     describeScope(result, context),
+    ["sampled", describeRaisedCounters(result)],
     ["never taken", describeUntaken(result)],
   ]);
 
@@ -69,6 +70,19 @@ const listAssumptions = ({ assumptions = [], symmetric }: Result): readonly stri
   symmetric?.sampled === undefined
     ? assumptions
     : [...assumptions, `symmetry holds beyond the samples of ${joinNames(symmetric.sampled)}`];
+
+/** For example "tries up to 100, in 9 random runs; 2 were cut off by another size". */
+export const describeRaisedCounters = ({ raisedCounters }: Result): string[] => {
+  if (raisedCounters === undefined) return [];
+  const { runs, cutRuns, highest } = raisedCounters;
+  const cut = cutRuns > 0 ? `; ${cutRuns} outgrew another size` : "";
+  const ending = `, in ${formatCount(runs, "random run")}${cut}`;
+  const each = Object.entries(highest).map(
+    ([name, value]) => `${name.split("].").at(-1)} up to ${value}`,
+  );
+  const all = `counters up to ${Math.max(0, ...Object.values(highest))}`;
+  return [joinNames([...new Set(each)]) + ending, all + ending];
+};
 
 const describeUntaken = ({ strength, actions }: Result): string[] => {
   const names = strength?.actionsNeverTaken ?? [];

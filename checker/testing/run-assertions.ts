@@ -8,6 +8,7 @@ import type { ReplayResult } from "../check/replay.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { getWorkingDirectory } from "../platform/files.ts";
 import { NO_COLORS } from "../report/colors.ts";
@@ -16,6 +17,7 @@ import { formatReplayResult } from "../report/replay-text.ts";
 import { joinReport } from "../report/text-layout.ts";
 import type { Json, PropertyKind, Trace } from "../result.ts";
 import { evaluateStep } from "../search/enabled-steps.ts";
+import { withCountersOf } from "../trace/beyond-counters.ts";
 import { buildTraceHeader } from "../trace/build-trace.ts";
 import { ReplayMismatch } from "../trace/confirm-trace.ts";
 import { buildClaimedTrace, type Claim, findSimilarRun } from "../trace/similar-run.ts";
@@ -44,6 +46,8 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
   readonly forced?: readonly (keyof ActionsOf<D> & string)[];
   /** For `"deadlock"`: actions may be enabled in the last state, but no run from it can finish. */
   readonly cannotFinish?: boolean;
+  /** Lets the run take a `counter` beyond its bound, up to 100. */
+  readonly beyondCounters?: boolean;
 }
 
 /**
@@ -53,10 +57,10 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
  * An edit can disable a step without fixing anything, so it also throws if the steps no longer fit
  * the spec's actions and types, or if they still violate the property with small changes.
  */
-export const assertAvoids = <D extends AnySpec>(
-  instance: Instance<D>,
-  run: WrittenRun<D>,
-): void => {
+export const assertAvoids = <D extends AnySpec>(instance: Instance<D>, run: WrittenRun<D>): void =>
+  withCountersOf(run, () => rejectViolatingRuns(instance, run));
+
+const rejectViolatingRuns = (instance: Instance<AnySpec>, run: WrittenRun): void => {
   const fitted = fitRun(instance, run);
   const { text, confirmed } = replayRun(fitted);
   if (confirmed) throw new Error(text);
@@ -75,7 +79,7 @@ export const assertBreaks = <D extends AnySpec>(
   instance: Instance<D>,
   run: WrittenRun<D>,
 ): void => {
-  const { text, confirmed } = replayRun(fitRun(instance, run));
+  const { text, confirmed } = withCountersOf(run, () => replayRun(fitRun(instance, run)));
   if (!confirmed) throw new Error(text);
 };
 
@@ -93,9 +97,10 @@ interface FittedRun {
 /** Checks all steps before any is taken, so that a disabled step cannot hide a later misfit. */
 const fitRun = (
   instance: Instance<AnySpec>,
-  { property, initial = 0, steps, loop, forced, cannotFinish }: WrittenRun,
+  { property, initial = 0, steps, loop, forced, cannotFinish, beyondCounters }: WrittenRun,
 ): FittedRun => {
-  const model = buildModel(instance, [property], false);
+  const bounded = buildModel(instance, [property], false);
+  const model = beyondCounters ? liftFaultBound(bounded) : bounded;
   const fitted = steps.map(([action, args = {}], index) => {
     try {
       return fitStep(model, { action, args });
@@ -109,7 +114,8 @@ const fitRun = (
     }
   });
   const kind = findPropertyKind(model, property);
-  const needsLoop = kind === "liveness" && !model.liveness.some((one) => one.isReachability);
+  const needsLoop =
+    kind === "liveness" && !beyondCounters && !model.liveness.some((one) => one.isReachability);
   if (
     loop === undefined ? needsLoop : !(Number.isInteger(loop) && loop >= 0 && loop <= steps.length)
   )
@@ -122,6 +128,7 @@ const fitRun = (
     kind,
     property,
     ...(loop !== undefined && { loop }),
+    ...(beyondCounters && { beyondCounters }),
     ...(forced !== undefined && { why: { because: [], forced } }),
     ...((cannotFinish || (kind === "liveness" && loop === undefined)) && {
       why: { because: [], waiting: [] },

@@ -5,10 +5,12 @@
 //    see each use of an instant (timed-number.ts).
 // 3. If a copy cannot decide something, the memory grows (memory.ts), and the search starts again.
 // 4. absolute-traces.ts repeats each counterexample with absolute times.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { Result, Trace } from "../result.ts";
+import { withCountersOf } from "../trace/beyond-counters.ts";
 import { toAbsoluteTrace, toRelativeTrace } from "./absolute-traces.ts";
 import { findNeed, growMemory, removeNeed, type TimeMemory } from "./memory.ts";
 import { createRelativeInstance, type RelativeInstance } from "./relative-instance.ts";
@@ -106,7 +108,8 @@ const convertTraces = (instance: AnyInstance, relative: RelativeInstance, result
   const convert = ({ why, ...trace }: Trace): Trace => {
     const error = why?.error === undefined ? {} : { error: removeNeed(why.error) };
     const cleaned = { ...trace, ...(why && { why: { ...why, ...error } }) };
-    return toAbsoluteTrace(instance, relative, cleaned);
+    const absolute = withCountersOf(trace, () => toAbsoluteTrace(instance, relative, cleaned));
+    return { ...absolute, ...(trace.beyondCounters && { beyondCounters: true }) };
   };
   const entries = Object.entries(result)
     .filter(([field, value]) => TRACE_FIELDS.includes(field) && value !== undefined)

@@ -14,6 +14,7 @@ import { stateFromJson, stateToJson, toJson } from "../model/semantics/json.ts";
 import { buildValue } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, Trace, TraceStep } from "../result.ts";
+import { withCountersOf } from "./beyond-counters.ts";
 
 /** The fields of a step that describe the state after it. */
 export type RecordedState = Pick<TraceStep, "state" | "derived" | "derivedErrors">;
@@ -33,8 +34,10 @@ export const refreshDerivedValues = (trace: Trace, spec: AnySpec): Trace => ({
   steps: trace.steps.map(({ derived: _values, derivedErrors: _errors, ...step }) => {
     if (spec.derived === undefined) return step;
     try {
-      const state = stateFromJson(buildVariables(spec), addInternals(spec, step.state));
-      return { ...step, ...computeDerivedValues(spec, state) };
+      return withCountersOf(trace, () => {
+        const state = stateFromJson(buildVariables(spec), addInternals(spec, step.state));
+        return { ...step, ...computeDerivedValues(spec, state) };
+      });
     } catch (error) {
       if (error instanceof SpecError) return step;
       throw error;

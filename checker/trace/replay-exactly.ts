@@ -1,4 +1,5 @@
 // Replays a trace as it was recorded. check/replay.ts goes further if the spec has changed since.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -6,6 +7,7 @@ import { liftFaultBound, liftStateBounds } from "../model/semantics/fault-bound.
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { rejectStoppedSteps } from "../model/semantics/stopped-steps.ts";
 import type { Trace } from "../result.ts";
+import { withCountersOf } from "./beyond-counters.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "./confirm-trace.ts";
 import { isUnfinishable } from "./stuck-trace.ts";
 import { findFormatError } from "./validate-trace.ts";
@@ -27,7 +29,7 @@ export interface ReplayResult {
 /** Like `replay`, but every recorded state must occur. It checks the checker's own traces. */
 export const replayExactly = (trace: Trace, instance: Instance<AnySpec>): ReplayResult => {
   try {
-    return confirmTrace(trace, instance);
+    return withCountersOf(trace, () => confirmTrace(trace, instance));
   } catch (error) {
     return refute(error);
   }
@@ -48,13 +50,13 @@ export const confirmTrace = (trace: Trace, instance: Instance<AnySpec>): ReplayR
 
 /** A trace consists of real states even if the search used symmetry, so symmetry is off here. */
 export const buildTraceModel = (
-  { property, loop, why }: Trace,
+  { property, loop, why, beyondCounters }: Trace,
   instance: Instance<AnySpec>,
 ): Model => {
   const model = buildModel(instance, property === undefined ? undefined : [property], false);
-  // Only a run that misses a goal of liveness may go on beyond a bound.
+  // Only a run that misses a goal of liveness, or one with raised counters, may go on beyond a bound.
   if (why?.rising !== undefined) return liftStateBounds(model);
-  return loop === undefined ? model : liftFaultBound(model);
+  return loop === undefined && !beyondCounters ? model : liftFaultBound(model);
 };
 
 export const refute = (error: unknown): ReplayResult => ({

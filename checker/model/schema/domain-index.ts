@@ -1,6 +1,11 @@
 // Finds the index of a value in its domain. The index defines the order of values and their keys.
 
 import { markAsDomainValue } from "../../../specs/language/types/domain.ts";
+import {
+  areCountersRaised,
+  canBeRaised,
+  MAX_RAISED_COUNTER,
+} from "../../../specs/language/types/raised-counters.ts";
 import { getMapShape } from "../../../specs/language/types/value-map.ts";
 import { memoizeByObject } from "./memoize.ts";
 import {
@@ -74,6 +79,13 @@ const indexInRange = (
  * Returns the index of a value in the domain's declared order, or -1 if it is not in the domain.
  */
 export const indexInDomain = (schema: ScalarSchema, value: unknown): number => {
+  const index = indexInList(schema, value);
+  if (index >= 0 || !areCountersRaised()) return index;
+  const raised = getRaisedNumbering(schema).indexOf(value);
+  return raised < 0 ? -1 : countValues(schema) + raised;
+};
+
+const indexInList = (schema: ScalarSchema, value: unknown): number => {
   // A wide range cannot be listed.
   if (schema.kind === "range") return indexInRange(schema as Untyped, value);
   if (isListedLazily(schema)) return getLazyNumbering(schema).indexOf(value);
@@ -83,14 +95,37 @@ export const indexInDomain = (schema: ScalarSchema, value: unknown): number => {
 };
 
 /** Returns `schema.values[index]`. */
-export const getDomainValue = (schema: ScalarSchema, index: number): unknown =>
-  isListedLazily(schema) ? getLazyNumbering(schema).valueAt(index) : schema.values[index];
+export const getDomainValue = (schema: ScalarSchema, index: number): unknown => {
+  if (areCountersRaised() && index >= countValues(schema))
+    return getRaisedNumbering(schema).valueAt(index - countValues(schema));
+  return isListedLazily(schema) ? getLazyNumbering(schema).valueAt(index) : schema.values[index];
+};
+
+const NO_VALUES: Numbering = { size: 0, indexOf: () => -1, valueAt: () => undefined };
+
+/**
+ * Numbers the values that a domain has while the counters are raised. Those that it does not list come
+ * after the listed ones, so that these keep their indexes.
+ */
+const getRaisedNumbering = memoizeByObject((schema: ScalarSchema): Numbering => {
+  if (canBeRaised(schema)) {
+    const indexOf = (value: unknown) =>
+      indexInRange({ least: 0, greatest: MAX_RAISED_COUNTER }, value);
+    return { size: MAX_RAISED_COUNTER + 1, indexOf, valueAt: (index) => index };
+  }
+  if (!extendsType(schema)) return NO_VALUES;
+  return createNumbering(schema.of, (part) => ({
+    size: countValues(part) + getRaisedNumbering(part).size,
+    indexOf: (value) => indexInDomain(part, value),
+    valueAt: (index) => getDomainValue(part, index),
+  }));
+});
 
 /** Null has index 0. The other values are created one at a time, and are then remembered. */
 const getLazyNumbering = memoizeByObject((schema: ScalarSchema): Numbering => {
   const present = createNumbering(schema.of!, (part) => ({
     size: countValues(part),
-    indexOf: (value) => indexInDomain(part, value),
+    indexOf: (value) => indexInList(part, value),
     valueAt: (index) => getDomainValue(part, index),
   }));
   const values = new Map<number, unknown>([[0, null]]);

@@ -33,6 +33,12 @@ const listStoredCounters = (variables: Variables): CounterField[] =>
 const listSentCounters = (variables: Variables): CounterField[] =>
   selectCounters(listNumberFields(variables.filter(isNetwork)));
 
+/** A counter in a message only repeats one in a variable, unless no variable has any. */
+export const listRisingCounters = (variables: Variables): CounterField[] => {
+  const stored = listStoredCounters(variables);
+  return stored.length > 0 ? stored : listSentCounters(variables);
+};
+
 /** Makes a field of each map over a counter, such as `votes[term]`. Its value is the highest key in use. */
 const listCounterKeys = (variables: Variables): CounterField[] => {
   const groups = new Map<string, { schema: ScalarSchema; byKey: StateLeaf[][] }>();

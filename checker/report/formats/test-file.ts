@@ -46,6 +46,7 @@ export const formatTestFile = (
     ...(loop === undefined ? [] : [`    loop: ${loop},`]),
     ...(why?.forced?.length ? [`    forced: ${formatLiteral(why.forced)},`] : []),
     ...(isUnfinishable(trace) ? ["    cannotFinish: true,"] : []),
+    ...(trace.beyondCounters ? ["    beyondCounters: true,"] : []),
     "  });",
     "});",
     "",

@@ -8,6 +8,7 @@ import type { Json, Trace } from "../../result.ts";
 import type { DefinitionFinder } from "../../source/definitions.ts";
 import { createActionFinder } from "../../source/mutant-source.ts";
 import { findInstanceModule } from "../../source/spec-location.ts";
+import { withCountersOf } from "../../trace/beyond-counters.ts";
 import { listLivenessReads } from "../../trace/explain/explain-violation.ts";
 import { NO_COLORS } from "../colors.ts";
 import { formatConnectionStep } from "../connection-text.ts";
@@ -27,7 +28,10 @@ import type { Patch, TraceData, TraceFacts } from "./page-data.ts";
 import { buildReasons } from "./reasons.ts";
 
 /** Builds the data that browser/trace-main.ts renders. */
-export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData => {
+export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData =>
+  withCountersOf(trace, () => collectTraceData(trace, model, sources));
+
+const collectTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData => {
   const states = trace.steps.map((step) => getShownState(step, model.spec));
   const { derived, hidden = [] } = model.spec;
   const { processes, events, messages, transfers } = findLanes(

@@ -4,6 +4,7 @@ import { SpecError } from "../spec-error.ts";
 import { rejectUnknownMembers } from "../unknown-members.ts";
 import { type Domain, type Editable, type EditableType, formatTypeName, includesNull, optional } from "./domain.ts";
 import { markAsPartial } from "./map-type.ts";
+import { markAsKeys } from "./raised-counters.ts";
 import type { ReadSet, SetDraft, SetValue, SetView, WriteSet } from "./set-types.ts";
 import type {
   AnyType,
@@ -110,7 +111,7 @@ export interface MapOf<K, R, W, I, V, T = AnyType>
 export const mapOf = <K extends PropertyKey, R, W, I, V, T extends Type<R, W, I, V, any>>(
   keys: Domain<K>,
   values: T & Type<R, W, I, V, any>,
-): MapOf<K, R, W, I, V, T> => ({ kind: "map", keys, values });
+): MapOf<K, R, W, I, V, T> => ({ kind: "map", keys: markAsKeys(keys), values });
 
 /** The queries of a partial map. They skip the keys without a value. */
 export interface PartialMapReads<K, V> {
@@ -178,7 +179,7 @@ export const partialMapOf = <K extends PropertyKey, V>(keys: Domain<K>, values: 
   if (hidden !== undefined) throw new SpecError(`${title}: the key "${hidden}" would hide the method of that name. Rename it.`);
   if (includesNull(values))
     throw new SpecError(`${title}: null stands for a missing key, so it cannot be a value. Leave out optional.`);
-  const type: PartialMapOf<K, V> = { kind: "map", keys, values: optional(values) };
+  const type: PartialMapOf<K, V> = { kind: "map", keys: markAsKeys(keys), values: optional(values) };
   markAsPartial(type);
   return type;
 };

@@ -1,0 +1,69 @@
+// The last search of a spec with counters. The exhaustive one stops at their bounds, so it misses a design
+// that gives up after five tries if the counter is `counter(2)`. Random runs go on from there.
+import { withRaisedCounters } from "../../specs/language/types/raised-counters.ts";
+import type { Model } from "../model/definition/model.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
+import { listRisingCounters } from "../model/state/counters.ts";
+import type { CheckOptions } from "../result.ts";
+import { runInSlices } from "../search/run-search.ts";
+import { type Evidence, STOP_MESSAGES } from "./evidence.ts";
+import { addSideViolations } from "./side-violations.ts";
+import { decideVerdict } from "./verdict.ts";
+
+const NO_SEARCH = { bytes: 0, recover: (): void => {} };
+
+/** Returns the evidence, with what the runs have found. */
+export const checkRaisedCounters = async (
+  model: Model,
+  evidence: Evidence,
+  options: CheckOptions,
+): Promise<Evidence> => {
+  const { cause } = decideVerdict(model, evidence);
+  if (cause !== "proof" && cause !== "open") return evidence;
+  if (listRisingCounters(model.variables).length === 0) return evidence;
+  if (evidence.isExhaustive && Object.values(evidence.counts.cut).every((steps) => steps === 0))
+    return evidence;
+  const { Climbs } = await import("../simulate/counters/climb.ts");
+  const { shortenRun } = await import("../simulate/counters/shorten-run.ts");
+
+  function* search() {
+    // A refined spec has counters of its own, and these runs need no reduction.
+    const climbs = new Climbs({ ...liftFaultBound(model), refinements: [], symmetric: [] });
+    const found = yield* climbs.search();
+    return { summary: climbs.summary, failing: found && (yield* shortenRun(...found)) };
+  }
+  const { value, ending, seconds } = await runInSlices(NO_SEARCH, () => raiseCounters(search()), {
+    limits: options,
+    elapsedSeconds: evidence.seconds,
+    getBytes: () => 0,
+  });
+  const spent = { ...evidence, seconds: evidence.seconds + seconds };
+  if (typeof ending === "object") return { ...spent, error: { thrown: ending.thrown } };
+  if (ending !== "exhausted") {
+    const stopMessage = `the random runs beyond the counters did not end, because ${STOP_MESSAGES[ending]}`;
+    return { ...spent, ending, stopMessage };
+  }
+  const { summary, failing } = value!;
+  if (failing === undefined) return { ...spent, raisedCounters: summary };
+
+  const [{ states, steps }, failure] = failing;
+  const failed = { ...spent, strength: undefined, isBeyondCounters: true };
+  if (failure.kind === "error")
+    return { ...failed, error: { thrown: failure.thrown, run: () => states } };
+  const finding = {
+    ...failure,
+    depth: states.length,
+    run: () => states,
+    isTaken: (step: number, action: number) => steps[step - 1].action.index === action,
+  };
+  return addSideViolations(failed, [finding], "randomRuns");
+};
+
+/** Other code runs between the slices, so the counters are raised only within each. */
+function* raiseCounters<T>(task: Generator<void, T>): Generator<void, T> {
+  for (;;) {
+    const step = withRaisedCounters(() => task.next());
+    if (step.done) return step.value;
+    yield;
+  }
+}

@@ -1,0 +1,193 @@
+// One run of the reference semantics that may go beyond the bounds of the counters, and its checks.
+// Call everything here with the counters raised.
+import { equal } from "../../../specs/language/equal.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { MAX_RAISED_COUNTER } from "../../../specs/language/types/raised-counters.ts";
+import { FAULT_BOUND, type Model, type ModelAction } from "../../model/definition/model.ts";
+import { DEADLOCK } from "../../model/definition/properties.ts";
+import { isCausedByBound, runWithoutLimits } from "../../model/schema/bounds.ts";
+import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
+import { listOwedGoals } from "../../model/semantics/owed-goals.ts";
+import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
+import { getFinishingGoal, isStuck } from "../../model/semantics/reachability.ts";
+import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import { buildState } from "../../model/state/build-state.ts";
+import { listNumberFields } from "../../model/state/numbers.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { StateReadError } from "../../model/state/read-errors.ts";
+import type { Random } from "../../platform/random.ts";
+import type { Finding } from "../../search/search.ts";
+import { endsAsClaimed } from "../../trace/confirm-trace.ts";
+import type { RunStep } from "../../trace/reconstruct-run.ts";
+
+/** A search for a way to a goal gives up after this many states. */
+const MAX_WAY_STATES = 200;
+
+export type RunFailure =
+  | Pick<Finding, "kind" | "property" | "goal" | "choice">
+  | { readonly kind: "error"; readonly property: ""; readonly thrown: SpecError };
+
+export type ChosenStep = Pick<RunStep, "action" | "args">;
+
+export class CounterRun {
+  readonly steps: RunStep[] = [];
+  /** What the last step has violated. */
+  failure: RunFailure | undefined;
+  /** Set once a step was left out because it outgrew a range, a list, a map's keys or a network. */
+  hasOutgrownSize = false;
+  readonly #model: Model;
+  readonly #evaluator: PropertyEvaluator;
+  readonly #initialIndex: number;
+  readonly #initial: PlainState;
+  /** A parameter offers only the listed values of a counter. Beyond them, its action only seems disabled. */
+  readonly #knowsAllSteps: boolean;
+  #searchedStates = 0;
+
+  constructor(model: Model, initial: number) {
+    this.#model = model;
+    this.#evaluator = new PropertyEvaluator(model);
+    this.#initialIndex = initial;
+    this.#initial = buildState(model.variables, model.initials[initial], "init");
+    this.#knowsAllSteps = !model.actions.some(choosesCounter);
+  }
+
+  get length(): number {
+    return this.steps.length;
+  }
+
+  get state(): PlainState {
+    return this.steps.at(-1)?.after ?? this.#initial;
+  }
+
+  get states(): PlainState[] {
+    return [this.#initial, ...this.steps.map(({ after }) => after)];
+  }
+
+  truncate(length: number): void {
+    this.steps.length = length;
+  }
+
+  /** Returns a run from the same initial state that takes those of the steps which are enabled in turn. */
+  retrace(steps: readonly ChosenStep[]): CounterRun {
+    const run = new CounterRun(this.#model, this.#initialIndex);
+    for (const { action, args } of steps) {
+      if (run.failure !== undefined) break;
+      run.#tryAction(action, (choices) => choices.filter((one) => equal(one, args)));
+    }
+    return run;
+  }
+
+  /** `weights` has an entry for each action. Returns false if no step can be taken. */
+  takeRandomStep(weights: readonly number[], random: Random): boolean {
+    // Sorting by these keys draws the actions without replacement, each by its weight.
+    const keys = weights.map((weight) => -Math.log(1 - random.fraction()) / weight);
+    const rotate = <T>(choices: readonly T[]): T[] => {
+      const first = random.below(choices.length);
+      return [...choices.slice(first), ...choices.slice(0, first)];
+    };
+    return this.#model.actions
+      .toSorted((one, other) => keys[one.index] - keys[other.index])
+      .some((action) => this.#tryAction(action, rotate));
+  }
+
+  /** Takes the first of the selected choices that is possible. An error of the spec counts as a step. */
+  #tryAction(
+    action: ModelAction,
+    select: (choices: readonly RunStep["args"][]) => readonly RunStep["args"][],
+  ): boolean {
+    const { length, state } = this;
+    try {
+      return select(listArguments(this.#model, action, state)).some(
+        (args) => isActionEnabled(this.#model, action, state, args) && this.#take({ action, args }),
+      );
+    } catch (thrown) {
+      if (!(thrown instanceof SpecError)) throw thrown;
+      if (!isAboutSize(thrown)) {
+        this.failure = { kind: "error", property: "", thrown };
+        return true;
+      }
+      this.hasOutgrownSize = true;
+      this.truncate(length);
+      return false;
+    }
+  }
+
+  #take({ action, args }: ChosenStep): boolean {
+    const [model, evaluator, before] = [this.#model, this.#evaluator, this.state];
+    const after = applyOrCut(model, action, before, args);
+    if (after instanceof CutStep) {
+      this.hasOutgrownSize ||= after.bound === FAULT_BOUND && !passesLastValue(model, after);
+      return false;
+    }
+    const step = { name: action.name, args };
+    const bound =
+      evaluator.findFailedAllow(before, after, step) ?? evaluator.findFailedWithin(after);
+    if (bound !== undefined) return false;
+    const [ofStep] = evaluator.checkStep(before, after, step);
+    this.steps.push({ action, args, before, after });
+    this.failure = evaluator.checkInvariants(after)[0] ?? ofStep ?? this.#findDeadlock();
+    return true;
+  }
+
+  #findDeadlock(): RunFailure | undefined {
+    if (!this.#model.deadlock || !this.#knowsAllSteps) return undefined;
+    const deadlock = { kind: "deadlock", property: DEADLOCK } as const;
+    const end = { initial: this.state, steps: [] };
+    return endsAsClaimed(this.#model, this.#evaluator, end, deadlock) ? deadlock : undefined;
+  }
+
+  /** Returns a goal that the run owes, and that no run from its last state can reach. */
+  findUnreachableGoal(): RunFailure | undefined {
+    if (!this.#knowsAllSteps) return undefined;
+    const model = this.#model;
+    try {
+      const finishing = model.deadlock ? getFinishingGoal(model) : undefined;
+      const goals = [
+        ...listOwedGoals(model, this.states).map((owed) => ({
+          kind: "liveness" as const,
+          ...owed,
+        })),
+        ...(finishing ? [{ kind: "deadlock" as const, property: DEADLOCK, goal: finishing }] : []),
+      ];
+      return goals.find(({ goal }) => {
+        const holds = (state: PlainState): boolean => {
+          this.#searchedStates++;
+          return goal.holds(state);
+        };
+        return isStuck(model, { ...goal, holds }, this.state, MAX_WAY_STATES);
+      });
+    } catch (thrown) {
+      // If the error is the spec's, a walk finds it with a trace.
+      if (thrown instanceof SpecError) return undefined;
+      throw thrown;
+    }
+  }
+
+  /** Returns the number of states that the searches for goals have visited since the last call. */
+  takeSearchedStates(): number {
+    const states = this.#searchedStates;
+    this.#searchedStates = 0;
+    return states;
+  }
+}
+
+const choosesCounter = ({ parameters }: ModelAction): boolean =>
+  parameters.some(
+    ({ name, source }) =>
+      source.kind === "domain" &&
+      listNumberFields([{ name, schema: source.domain }]).some(({ schema }) => "bound" in schema),
+  );
+
+/** A map whose keys are a range has no entry for a higher counter. */
+const isAboutSize = (error: unknown): boolean =>
+  isCausedByBound(error) ||
+  error instanceof StateReadError ||
+  (error instanceof Error && isAboutSize(error.cause));
+
+/** Whether a step is cut off only because a counter has got as far as these runs go. */
+const passesLastValue = ({ variables }: Model, { after }: CutStep): boolean =>
+  runWithoutLimits(() =>
+    listNumberFields(variables).some(
+      ({ schema, readHighest }) => "bound" in schema && readHighest(after) > MAX_RAISED_COUNTER,
+    ),
+  )[0];

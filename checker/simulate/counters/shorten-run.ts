@@ -1,0 +1,37 @@
+// Removes the steps that a failing run with raised counters does not need. The shrinker of a simulation
+// (../shrink.ts) works on packed states, which have no room for such values.
+import type { CounterRun, RunFailure } from "./counter-run.ts";
+
+/** Shortening ends once it has retraced this many steps. */
+const MAX_RETRACED_STEPS = 30_000;
+
+/** Removes halves, then quarters, and so on. At the end it tries each few neighboring steps. */
+export function* shortenRun(
+  run: CounterRun,
+  failure: RunFailure,
+): Generator<void, [CounterRun, RunFailure]> {
+  // The step that throws is not among those of the run.
+  if (failure.kind === "error") return [run, failure];
+  let best: [CounterRun, RunFailure] = [run, failure];
+  let stepsLeft = MAX_RETRACED_STEPS;
+  for (const size of listChunkSizes(run.length)) {
+    const stride = size > SMALL_SIZES[0] ? size : 1;
+    for (let at = best[0].length - size; at >= 0 && stepsLeft > 0; at -= stride) {
+      const shorter = run.retrace(best[0].steps.toSpliced(at, size));
+      const found: RunFailure | undefined =
+        shorter.failure ?? (failure.goal && shorter.findUnreachableGoal());
+      stepsLeft -= best[0].length + shorter.takeSearchedStates();
+      const isSame = found?.kind === failure.kind && found.property === failure.property;
+      if (isSame && shorter.length < best[0].length) best = [shorter, found];
+      at = Math.min(at, best[0].length);
+      yield;
+    }
+  }
+  return best;
+}
+
+/** A step that was needed may be removable once others are gone, so single steps come twice. */
+const SMALL_SIZES = [3, 1, 2, 1];
+
+const listChunkSizes = (length: number): number[] =>
+  length < 2 * (SMALL_SIZES[0] + 1) ? SMALL_SIZES : [length >> 1, ...listChunkSizes(length >> 1)];
