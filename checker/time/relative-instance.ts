@@ -105,6 +105,7 @@ export const createRelativeInstance = (
     relativeTime: {
       original: instance,
       memory,
+      needsRealRuns: !mayMerge,
       ...(whyNotMerged && { whyNotMerged }),
       initials: Array.from(createTransitionSystem(absolute).initial(), (one) => toRelative(one)),
       adapt: (model) => new ModelAdapter(model, absolute, rules, log).adapt(),

@@ -8,7 +8,8 @@ import { optional, range } from "../../specs/language/types/domain.ts";
 import { hasInstants } from "../../specs/language/types/instant.ts";
 import { isStoredAsArray } from "../../specs/language/types/map-type.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
-import { listChildSchemas, type Untyped } from "../model/schema/schema.ts";
+import { getMessageSchema, listChildSchemas, type Untyped } from "../model/schema/schema.ts";
+import { isStandIn } from "../model/state/stand-ins.ts";
 import { getFieldMemory, NeedError, type TimeMemory } from "./memory.ts";
 
 /** What the range of a relative instant knows about its field. See memory.ts. */
@@ -181,6 +182,8 @@ export const ageInstants = (root: Untyped, draft: Untyped): void => {
     else if (type.kind !== "network") {
       const aged = mapInstants(type, value, retime);
       if (aged !== value) holder[key] = aged;
+    } else if (isStandIn(value)) {
+      value.replaceEach((message: unknown) => mapInstants(getMessageSchema(type), message, retime));
     } else if (value.size > 0) {
       const messages = mapInstants(type, value, retime);
       value.clear();

@@ -13,6 +13,7 @@ import { isCausedByBound } from "../model/schema/bounds.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import { getMessageSchema, type Untyped } from "../model/schema/schema.ts";
 import type { Variables } from "../model/schema/variables.ts";
+import { DETERMINISM_ADVICE } from "../model/semantics/determinism.ts";
 import { applyAction, formatStep, type StepCheck } from "../model/semantics/step.ts";
 import { buildValue } from "../model/state/build-state.ts";
 import { createPlainRecord, type PlainState } from "../model/state/plain-state.ts";
@@ -47,7 +48,7 @@ export class WrittenEffects {
       const variable = this.#findDifference(absolute, next, takeWrittenStep());
       if (variable === undefined) return next;
       throw new SpecError(
-        `${formatStep(model, action, args)}: the effect gives ${variable} another value when the checker follows its instants than when it runs as written. It must depend only on the state and its arguments. If it does, this is a bug in Quorate, so please report it with the spec. To go on, store a new object in place of each one that the effect edits after storing it.`,
+        `${formatStep(model, action, args)}: the effect gave the variable ${variable} another value when it ran again. ${DETERMINISM_ADVICE} If it depends only on the state and its arguments, this is a bug in how Quorate follows instants, so please report it with the spec. To go on, store a new object in place of each one that the effect edits after storing it.`,
       );
     };
   }

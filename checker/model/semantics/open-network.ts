@@ -10,6 +10,7 @@ import { memoizeByObject } from "../schema/memoize.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { buildValue } from "../state/build-state.ts";
+import { markStandIn } from "../state/stand-ins.ts";
 
 const MAX_RUNS = 1_000;
 /** The answers to a count. The last one stands for all that are higher than a spec would name. */
@@ -69,11 +70,12 @@ export const createOpenNetwork = (
     const isIgnored = (one: NetworkMessage) => equal(holdAlone(one)[member](argument), ifEmpty);
     return listOwn().every(isIgnored) ? ifEmpty : sequence.choose(answers);
   };
-  const send = (value: unknown): void => {
+  const toMessage = (value: unknown): NetworkMessage => {
     const { collectionType } = empty;
-    inFlight.push({ network, value: collectionType.toMember(normalize(collectionType.of, value)) });
+    return { network, value: collectionType.toMember(normalize(collectionType.of, value)) };
   };
-  return {
+  const send = (value: unknown): void => void inFlight.push(toMessage(value));
+  return markStandIn({
     get size() {
       return listOwn().length === 0 ? 0 : sequence.choose(COUNTS);
     },
@@ -88,5 +90,13 @@ export const createOpenNetwork = (
       send(addressReply(network.schema, request, response)),
     consume: () => {},
     clear: () => {},
-  };
+    /** A tick of a spec with instants changes every message (time/relative-types.ts). */
+    replaceEach: (replace: (value: unknown) => unknown): void => {
+      for (const [i, message] of inFlight.entries())
+        if (message.network === network) inFlight[i] = toMessage(replace(message.value));
+    },
+    [Symbol.iterator]: (): never => {
+      throw new Error("the messages in flight are not known");
+    },
+  });
 };

@@ -10,8 +10,14 @@
 // That covers every real run, and some that are not real. So if the goal is out of reach here, it is so
 // in a network of any size. This is the idea of the merged engine, but it shares no code with that one,
 // and so can confirm its traces. Without a network, these are simply the real runs.
-import { unwrapIdentityCheck } from "../definition/identity-check.ts";
-import type { Arguments, GuardCondition, Model, ModelAction } from "../definition/model.ts";
+import { removeIdentityCheck } from "../definition/identity-check.ts";
+import {
+  type Arguments,
+  type GuardCondition,
+  getRelativeTime,
+  type Model,
+  type ModelAction,
+} from "../definition/model.ts";
 import { listNetworks, type NetworkVariable } from "../definition/networks.ts";
 import { getMessageSchema, type Untyped } from "../schema/schema.ts";
 import { createPlainRecord, type PlainState } from "../state/plain-state.ts";
@@ -33,6 +39,8 @@ const MAX_EXPANSIONS = 2_000;
 export interface OpenStep extends GoalStep {
   readonly received: readonly NetworkMessage[];
   readonly sent: readonly NetworkMessage[];
+  /** The messages from before the step. A tick has made the instants in them older. */
+  readonly kept: readonly NetworkMessage[];
 }
 
 /** A step that a bound cuts off or disables. */
@@ -81,6 +89,8 @@ export class OpenRuns {
 
   /** The search ends at the first step at a bound that `accepts` returns false for. */
   search(accepts: (stopped: StoppedStep) => boolean = () => false): OpenOutcome {
+    const needsRealRuns = getRelativeTime(this.#model.instance)?.needsRealRuns;
+    if (needsRealRuns && this.#networks.length > 0) return "mayArrive";
     try {
       for (let place = this.#pending.pop(); place !== undefined; place = this.#pending.pop()) {
         if (++this.expansions > MAX_EXPANSIONS) return "tooLarge";
@@ -140,7 +150,7 @@ export class OpenRuns {
       }
     }
     place.steps = steps;
-    for (const { after, sent } of steps) this.#reach(after, [...inFlight, ...sent]);
+    for (const { after, kept, sent } of steps) this.#reach(after, [...kept, ...sent]);
     return true;
   }
 
@@ -172,7 +182,7 @@ export class OpenRuns {
   ): (OpenStep | StoppedStep)[] {
     const model = this.#model;
     const mayHold = ({ holds }: GuardCondition): boolean => {
-      const original = unwrapIdentityCheck(holds) as typeof holds;
+      const original = removeIdentityCheck(holds);
       const test = (s: Untyped) => original(action.upon === undefined ? s : s[action.upon], args);
       return this.#mayHold(test, state, inFlight);
     };
@@ -188,11 +198,11 @@ export class OpenRuns {
     const outcomes: (OpenStep | StoppedStep)[] = [];
     const sequence = new AnswerSequence();
     do {
-      const { after, sent } = this.#apply(action, args, state, inFlight, sequence);
+      const { after, kept, sent } = this.#apply(action, args, state, inFlight, sequence);
       const isCut =
         after instanceof CutStep || findBound(model, state, after, { name: action.name, args });
       if (isCut) outcomes.push(stop());
-      else outcomes.push({ action, args, after, received, sent: sent.map((m) => this.#intern(m)) });
+      else outcomes.push({ action, args, after, received, kept, sent });
     } while (sequence.advance());
     return outcomes;
   }
@@ -203,11 +213,11 @@ export class OpenRuns {
     state: PlainState,
     inFlight: readonly NetworkMessage[],
     sequence: AnswerSequence,
-  ): { after: PlainState | CutStep; sent: NetworkMessage[] } {
+  ): { after: PlainState | CutStep; kept: readonly NetworkMessage[]; sent: NetworkMessage[] } {
     const { upon } = action;
     const isLocal = upon !== undefined && !this.#networks.some(({ name }) => name === upon);
     if (isLocal || this.#networks.length === 0)
-      return { after: applyOrCut(this.#model, action, state, args), sent: [] };
+      return { after: applyOrCut(this.#model, action, state, args), kept: inFlight, sent: [] };
     let messages = [...inFlight];
     // An effect may be run more than once, and the last run counts.
     const effect = (draft: Untyped) => {
@@ -221,7 +231,8 @@ export class OpenRuns {
       return action.effect(upon === undefined ? view : view[upon], args);
     };
     const after = applyOrCut(this.#model, { ...action, upon: undefined, effect }, state, args);
-    return { after, sent: messages.slice(inFlight.length) };
+    const all = messages.map((one, i) => (one === inFlight[i] ? one : this.#intern(one)));
+    return { after, kept: all.slice(0, inFlight.length), sent: all.slice(inFlight.length) };
   }
 
   #createNetworks(inFlight: NetworkMessage[], sequence: AnswerSequence): Untyped {

@@ -31,7 +31,9 @@ const listMeasures = memoizeByObject((variables: Variables): Measure[] =>
     if (schema.kind === "list") return [(state) => readValue(state)?.length];
     if (schema.kind === "set") return [(state) => readValue(state)?.size];
     const inner = schema.kind === "optional" ? schema.of : schema;
-    return inner?.kind === "range" ? [(state) => Number(readValue(state))] : [];
+    // A search stores an instant as a range too, but it counts no tries.
+    const isCount = inner?.kind === "range" && !("timeField" in inner);
+    return isCount ? [(state) => Number(readValue(state))] : [];
   }),
 );
 

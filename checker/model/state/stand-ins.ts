@@ -1,6 +1,6 @@
-// The objects that the merged engine shows a spec in place of its networks. Any question about one,
-// even for its prototype, counts as a read of the network. So code that examines a spec's values
-// must recognize them without asking.
+// The objects that a search shows a spec in place of networks whose messages it has merged. Each
+// question about one may get another answer, and even asking for its prototype can count as a read.
+// So code that examines a spec's values must recognize them without asking.
 
 const standIns = new WeakSet<object>();
 

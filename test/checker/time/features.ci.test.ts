@@ -552,6 +552,6 @@ describe("a spec with instants", () => {
       init: { until: 0 },
       actions: { stamp: { effect: stamp } },
     });
-    expect((await check(subject)).message).toMatch(/gives until another value/);
+    expect((await check(subject)).message).toMatch(/gave the variable until another value/);
   });
 });
