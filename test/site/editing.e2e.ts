@@ -193,7 +193,7 @@ test("a bug after a long wait is found, and its ticks are one step", async () =>
     });
     export default instance(alarm, { ticks: 60 });`);
   expect(status).toMatch(/^violated ?alarm\/60 isQuiet/);
-  await viewer().getByRole("option", { name: "60 tick(), 60 times" }).waitFor();
+  await viewer().getByRole("option", { name: "1–60 tick(), 60 times" }).waitFor();
   expect(await viewer().getByRole("option").count()).toBe(3);
 });
 

@@ -34,6 +34,10 @@ export interface Send {
   readonly answeredAt: Map<string, number>;
 }
 
+/** Lists the design's forms of a message for a trace, or else the message as the code has it. */
+export const listSentValues = (sends: readonly Send[] | undefined, message: unknown): unknown[] =>
+  sends?.length ? sends.map((send) => send.message.value) : [message];
+
 const nameRequest = ({
   sender,
   receiver,

@@ -5,10 +5,11 @@ import { readFileSync } from "node:fs";
 import { renderDocument } from "../../report/page/document.ts";
 import type { State, TraceData, TraceFacts } from "../../report/page/page-data.ts";
 import { diffJson } from "../../report/page/trace-data.ts";
-import type { StepEvent, TracedMessage } from "../../report/trace-events.ts";
+import type { StepEvent } from "../../report/trace-events.ts";
 import type { Json } from "../../result.ts";
-import { getStoreName } from "../node-types.ts";
-import type { Counterexample, ScheduleStep, SourceLocation } from "../result.ts";
+import type { Counterexample, ScheduleStep, SourceLocation, TrafficEvent } from "../result.ts";
+import { isRecord, listMessages } from "./page-messages.ts";
+import { buildNodeRows, listNodeFields, type StepRow } from "./page-nodes.ts";
 import { describeSlowStep } from "./slow-step-text.ts";
 import { formatLane, formatLocation, MAX_SHOWN_ROWS, shorten, splitQuery } from "./step-text.ts";
 
@@ -19,17 +20,23 @@ export const renderScenarioPage = (
   counterexample: Counterexample,
   replayCommand: string,
 ): string => {
-  const steps = foldEmptyStores(counterexample.steps).map(drawBeginInPlace).map(moveToRequestLane);
+  const { nodes = [] } = counterexample;
+  const rows = nodes.length > 0 ? buildNodeRows(counterexample.steps, nodes) : counterexample.steps;
+  const steps = rows.map(drawBeginInPlace).map(moveToRequestLane);
   const lanes = listLanes(steps);
-  const databases = findDatabases(steps, lanes);
-  const states = steps.map((step) => listLaneStates(step, lanes, databases));
+  const databases = findDatabases(
+    steps,
+    lanes.filter((name) => !nodes.includes(name)),
+  );
+  const states = steps.map((step, index) => ({
+    ...listLaneStates(step, lanes, databases),
+    ...listNodeStates(steps, index, nodes),
+  }));
   const facts = {
     processes: lanes.map((name) => ({ name, at: [name] })),
     shapes: Object.fromEntries(lanes.map((name) => [name, { kind: "record", fields: {} }])),
-    messages: steps.flatMap((step, index) => [
-      ...listArrivals(step, index),
-      ...listUnreceived(steps, index),
-    ]),
+    ...listMessages(steps),
+    rowSizes: steps.map(({ rowSize = 1 }) => rowSize),
     steps: steps.map((_, index) => describeEvent(steps, index)),
     unshownStates: describeUnshownStates(steps, lanes),
     ...explainFailure(counterexample),
@@ -43,9 +50,9 @@ export const renderScenarioPage = (
     facts,
     initial: states[0],
     steps: steps.map((step, index) => ({
-      action: formatRow(step),
+      action: step.caption ?? formatRow(step),
       args: {},
-      title: [step.text, ...step.notes].join("; "),
+      title: step.title ?? [step.text, ...step.notes].join("; "),
       source: step.at && quoteSource(step.at),
       patch: index === 0 ? [] : diffJson(states[index - 1], states[index]),
     })),
@@ -57,62 +64,39 @@ export const renderScenarioPage = (
   return renderDocument(data, title, "trace");
 };
 
-/**
- * Most nodes only ask their store for something that is not there yet, when they start. A lane for
- * each such store would push the failure out of view, so its steps are drawn in its node's lane.
- */
-const foldEmptyStores = (steps: readonly ScheduleStep[]): readonly ScheduleStep[] => {
-  const isEmpty = (store: string) =>
-    steps.every(
-      ({ text, actor, message, unreceived = [] }) =>
-        (actor !== store || text.includes(` → ${store}.get(`)) &&
-        (message?.from !== store || text.endsWith(` ← ${store}.get returns`)) &&
-        unreceived.every(({ to }) => to !== store && actor !== store),
-    );
-  const nodes = [...new Set(steps.flatMap(({ actor }) => actor ?? []))].filter((node) =>
-    isEmpty(getStoreName(node)),
-  );
-  return steps.map((step) => {
-    const { message, ...rest } = step;
-    const node = nodes.find((name) => [step.actor, message?.from].includes(getStoreName(name)));
-    return node === undefined ? step : { ...rest, actor: node };
-  });
-};
-
 /** A plain BEGIN never reaches the database, so its reply would be an arrow out of nowhere. */
-const drawBeginInPlace = (
-  step: ScheduleStep,
-  _index: number,
-  steps: readonly ScheduleStep[],
-): ScheduleStep => {
-  const { message, ...rest } = step;
+const drawBeginInPlace = (step: StepRow, _index: number, steps: readonly StepRow[]): StepRow => {
+  const { message, traffic = [], ...rest } = step;
   const [, client, begin] = /^(\S+) ← \S+: ((?:BEGIN|START TRANSACTION)\b.*)/.exec(step.text) ?? [];
   const isLocal = begin !== undefined && message && steps[message.sentIn].actor !== message.from;
-  return isLocal && !message.isLost ? { ...rest, text: `${client}: ${begin}` } : step;
+  const isLocalReply = ({ event, from, text }: TrafficEvent) =>
+    event === "sent" && from !== step.actor && /^\S+ ← \S+: (BEGIN|START TRANSACTION)\b/.test(text);
+  // A message that no step sends gets no arrow.
+  const others = traffic.filter((one) => !isLocalReply(one));
+  return isLocal && !message.isLost
+    ? { ...rest, traffic: others, text: `${client}: ${begin}` }
+    : { ...step, traffic: others };
 };
 
-const moveToRequestLane = (step: ScheduleStep): ScheduleStep => {
-  const { request, actor, message, unreceived } = step;
+const moveToRequestLane = (step: StepRow): StepRow => {
+  const { request, actor, traffic = [] } = step;
   if (request === undefined || actor === undefined) return step;
   const findLane = (name: string) => (name === request.app ? formatLane(request) : name);
   return {
     ...step,
     actor: findLane(actor),
-    ...(message && { message: { ...message, from: findLane(message.from) } }),
-    ...(unreceived && { unreceived: unreceived.map((one) => ({ ...one, to: findLane(one.to) })) }),
+    traffic: traffic.map((one) => ({ ...one, from: findLane(one.from), to: findLane(one.to) })),
   };
 };
 
-/**
- * Services stand between the requests, so that fewer arrows cross the lane of another request. The
- * store of a node stands beside it.
- */
+/** Services stand between the requests, so that fewer arrows cross the lane of another request. */
 const listLanes = (steps: readonly ScheduleStep[]): string[] => {
-  const names = steps.flatMap(({ actor, message, state, unreceived = [] }) => [
-    message?.from,
-    actor,
-    ...Object.keys(state),
-    ...unreceived.map(({ to }) => to).filter((to) => to === getStoreName(actor!)),
+  const listSenders = ({ traffic = [] }: ScheduleStep) =>
+    traffic.flatMap(({ event, from }) => (event === "sent" ? [from] : []));
+  const names = steps.flatMap((step) => [
+    step.actor,
+    ...listSenders(step),
+    ...Object.keys(step.state),
   ]);
   const lanes = [...new Set(names.filter((name) => name !== undefined))];
   const requestLanes = new Set(
@@ -121,15 +105,10 @@ const listLanes = (steps: readonly ScheduleStep[]): string[] => {
   const requests = lanes.filter((name) => requestLanes.has(name));
   const [scenario, ...others] = lanes.filter((name) => !requestLanes.has(name));
   const half = Math.ceil(requests.length / 2);
-  const services = others
-    .filter((name) => !others.some((node) => getStoreName(node) === name))
-    .flatMap((name) => [name, ...others.filter((store) => store === getStoreName(name))]);
-  const rest = [...requests.slice(0, half), ...services, ...requests.slice(half)];
+  const rest = [...requests.slice(0, half), ...others, ...requests.slice(half)];
   const takesPart = steps.some(
     (step, index) =>
-      describeEvent(steps, index).by === scenario ||
-      step.message?.from === scenario ||
-      (index === 0 && step.unreceived !== undefined),
+      describeEvent(steps, index).by === scenario || listSenders(step).includes(scenario),
   );
   return takesPart || rest.length === 0 ? [scenario, ...rest] : rest;
 };
@@ -140,7 +119,6 @@ const describeUnshownStates = (
   lanes: readonly string[],
 ): Record<string, string> => {
   const isRemoteObject = (name: string) =>
-    !lanes.some((node) => getStoreName(node) === name) &&
     steps.some(({ actor, text }) => actor === name && text.includes(`→ ${name}.`));
   const describe = (name: string) =>
     isRemoteObject(name)
@@ -169,17 +147,36 @@ const describeFailure = ({ kind, property, message }: Counterexample): Partial<T
 };
 
 /** The headline names a broken invariant already, so its SQL takes the place of the message. */
-const explainFailure = (counterexample: Counterexample): Pick<TraceFacts, "source" | "why"> => {
-  const { message, query, at } = counterexample;
-  const sql = splitQuery(query);
-  const why = query === undefined ? message.split("\n") : ["This query returned false:", ...sql];
-  const quote = query === undefined ? { says: why[0] } : { text: sql.join("\n") };
-  why.push(...describeSlowStep(counterexample));
-  return { why, ...(at && { source: { ...quote, at: formatLocation(at) } }) };
+const explainFailure = (
+  counterexample: Counterexample,
+): Pick<TraceFacts, "source" | "why" | "failure"> => {
+  const { message, query, at, kind } = counterexample;
+  const slowStep = describeSlowStep(counterexample);
+  if (query !== undefined) {
+    const sql = splitQuery(query);
+    const why = ["This query returned false:", ...sql, ...slowStep];
+    return { why, ...(at && { source: { text: sql.join("\n"), at: formatLocation(at) } }) };
+  }
+  const [summary, ...details] = message.trimEnd().split(/\r?\n/);
+  const rows = [...splitRows(details), ...splitRows(slowStep)];
+  // The headline of an error is its summary.
+  const isError = kind !== "violated" && kind !== "deadlocked";
+  return {
+    why: [],
+    failure: { ...(!isError && { summary }), rows },
+    ...(at && { source: { at: formatLocation(at) } }),
+  };
 };
 
-const isRecord = (value: Json | undefined): value is { [name: string]: Json } =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
+/** A step that the design does not allow is explained in two columns, starting with `step`. */
+const splitRows = (lines: readonly string[]): [label: string, text: string][] => {
+  const [indent] = /^step {2,}/.exec(lines[0] ?? "") ?? [];
+  if (indent === undefined) return lines.length === 0 ? [] : [["", lines.join("\n")]];
+  return lines.map((line) => {
+    const [, label = "", text = line] = /^(\S.*?)? {2,}(.*)$/.exec(line) ?? [];
+    return [label, text];
+  });
+};
 
 const holdsTables = (state: Json): boolean =>
   isRecord(state) &&
@@ -214,40 +211,32 @@ const listLaneStates = (
     }),
   );
 
-const createMessage = (text: string, from: string, to: string, sent: number): TracedMessage => {
-  // The arrow shows the sender and the receiver already.
-  const label = text.replace(/^.*?[→←] (?:[^\s(]*(?:\.|: ))?/, "");
-  return { value: { type: label, from, to }, in: "network", sent, from, to, received: [] };
-};
-
-const listArrivals = ({ text, actor, message }: ScheduleStep, step: number): TracedMessage[] => {
-  if (message === undefined || actor === undefined) return [];
-  const fate = message.isLost ? { lost: step } : { received: [{ step, by: actor }] };
-  return [{ ...createMessage(text, message.from, actor, message.sentIn), ...fate }];
-};
-
-/** A call that has not reached a node's store when the node restarts was lost in its crash. */
-const listUnreceived = (steps: readonly ScheduleStep[], sent: number): TracedMessage[] => {
-  const { actor, unreceived = [] } = steps[sent];
-  if (actor === undefined) return [];
-  return unreceived.map(({ to, text }) => {
-    const message = createMessage(text, actor, to, sent);
-    if (to !== getStoreName(actor)) return message;
-    const findLater = (fault: string) =>
-      steps.findIndex(
-        (step, i) => i > sent && step.actor === actor && describeEvent(steps, i).fault === fault,
-      );
-    return findLater("recovers") < 0 ? message : { ...message, lost: findLater("crashes") };
-  });
+const listNodeStates = (
+  steps: readonly ScheduleStep[],
+  index: number,
+  nodes: readonly string[],
+): State => {
+  const hasCrashed = (node: string) =>
+    steps.some(({ fault, actor }, i) => i <= index && fault === "crash" && actor === node);
+  const { state } = steps[index];
+  return Object.fromEntries(
+    nodes.map((node) => [node, listNodeFields(state[node], hasCrashed(node))]),
+  );
 };
 
 const describeEvent = (steps: readonly ScheduleStep[], index: number): StepEvent => {
   if (index === 0) return {};
-  const { actor: by, fault, message, text } = steps[index];
+  const { actor: by, fault, message, text, connection, traffic = [] } = steps[index];
   // The page would draw a step without an actor like a fault.
   if (by === undefined && text.endsWith("of startup and setup)")) return { by: steps[0].actor! };
+  if (connection?.event === "breaks")
+    return { environment: true, also: [connection.client, connection.server] };
   if (by === undefined) return { environment: true };
-  if (message?.isLost) return { by, fault: "loses" };
+  if (connection?.event === "fails")
+    return { by, connection: by === connection.client ? "clientCloses" : "serverCloses" };
+  // A message to a process that is down is lost too.
+  if (message?.isLost || (message && traffic[0]?.event === "lost" && traffic[0].text === text))
+    return { by, fault: "loses" };
   if (fault !== undefined) return { by, fault: fault === "crash" ? "crashes" : "duplicates" };
   return text.endsWith("' restarts") ? { by, fault: "recovers" } : { by };
 };

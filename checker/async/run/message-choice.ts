@@ -70,8 +70,9 @@ export class MessageChoice implements Choice {
   take(): void {
     const { simulation, subject, fate } = this;
     simulation.messages.splice(simulation.messages.indexOf(subject), 1);
-    simulation.trace?.recordArrival(subject);
-    if (fate === DUPLICATED) simulation.send(subject.duplicate!(), this.message?.sentIn);
+    if (fate === DUPLICATED) simulation.send(subject.duplicate!(), subject);
+    const isLost = fate.isLost || simulation.actors.get(subject.to)?.isDead;
+    simulation.trace?.recordFate(subject, isLost ? "lost" : "received");
     if (fate.isLost) subject.drop?.();
     else simulation.deliver(subject);
   }

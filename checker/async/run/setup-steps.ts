@@ -56,6 +56,12 @@ export const foldSetupSteps = (
     if (!hidden.delete(steps.length - back)) break;
   const folded: ScheduleStep[] = [];
   const newIndexes: number[] = [];
+  // A folded step keeps only the events of messages that a visible step has too.
+  const visibleIds = new Set(
+    steps.flatMap(({ traffic = [] }, index) =>
+      hidden.has(index) ? [] : traffic.map(({ id }) => id),
+    ),
+  );
   let count = 0;
   for (const [index, step] of steps.entries()) {
     const { message, state } = step;
@@ -65,12 +71,18 @@ export const foldSetupSteps = (
       folded.push(
         message ? { ...step, message: { ...message, sentIn: newIndexes[message.sentIn] } } : step,
       );
-    else if (!hidden.has(index + 1))
+    else if (!hidden.has(index + 1)) {
+      const traffic = steps
+        .slice(index + 1 - count, index + 1)
+        .flatMap((one) => one.traffic ?? [])
+        .filter(({ id }) => visibleIds.has(id));
       folded.push({
         text: `(${formatCount(count, "step")} of startup and setup)`,
+        ...(traffic.length > 0 && { traffic }),
         notes: [],
         state,
       });
+    }
   }
   return folded;
 };

@@ -30,6 +30,7 @@ export const foldTicks = (facts: TraceFacts, trace: Trace, spec: AnySpec): Trace
   return {
     ...facts,
     rowSizes,
+    hasFoldedTicks: true,
     transfers: transfers.filter(({ step }) => rowSizes[step] > 0),
     openingStep: openingStep && groups.find(({ last }) => last >= openingStep)!.last,
   };

@@ -47,6 +47,21 @@ export interface DatabaseLanes {
   readonly maxRows: number;
 }
 
+/** A message, with what only the trace of a scenario knows about it. */
+export interface PageMessage extends TracedMessage {
+  /** The step in which the network has copied it. */
+  readonly duplicated?: number;
+  /** What happens to it after the last step that is shown. */
+  readonly laterFate?: "received" | "lost";
+}
+
+/** The message with which a scenario has failed. */
+export interface FailureText {
+  readonly summary?: string;
+  /** The lines after the first. A label may be empty. */
+  readonly rows: readonly (readonly [label: string, text: string])[];
+}
+
 /** A message that is sent and received within one step. */
 export interface Transfer {
   readonly step: number;
@@ -80,17 +95,22 @@ export interface TraceFacts {
   readonly shapes: Readonly<Record<string, Shape>>;
   /** The members of each state that are derived values, and not variables. */
   readonly derived?: readonly string[];
-  readonly messages: readonly TracedMessage[];
+  readonly messages: readonly PageMessage[];
   /** The messages that were dropped as they were sent, if there are any. */
   readonly dropped?: readonly DroppedSend[];
   readonly transfers?: readonly Transfer[];
   readonly steps: readonly StepEvent[];
-  /** Set if ticks are folded: how many steps the row of each step stands for, or 0 if it has none. */
+  /** Set if steps are folded: how many steps the row of each step stands for, or 0 if it has none. */
   readonly rowSizes?: readonly number[] | undefined;
+  /** Set if a row of several steps is one tick, repeated. */
+  readonly hasFoldedTicks?: boolean;
   /** For an infinite run: the step where the trouble starts. Other pages open at their last step. */
   readonly openingStep?: number | undefined;
   /** For a loop of a spec with instants: how long one round takes, such as `2 ticks`. */
   readonly loopDuration?: string | undefined;
+  /** Set if the run ends in a state from which no tick can ever happen again. */
+  readonly hasTimeStopped?: boolean;
+  readonly failure?: FailureText;
   /** The source of the violated property. */
   readonly source?: SourceQuote;
   readonly actions: Readonly<Record<string, SourceQuote>>;

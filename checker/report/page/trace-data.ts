@@ -3,6 +3,7 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { getProgramParts } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { TIME_CAN_PASS } from "../../model/definition/time-property.ts";
 import { stateFromJson } from "../../model/semantics/json.ts";
 import type { Json, Trace } from "../../result.ts";
 import type { DefinitionFinder } from "../../source/definitions.ts";
@@ -57,6 +58,7 @@ const collectTraceData = (trace: Trace, model: Model, sources: PageSources): Tra
     steps: events,
     loopDuration: formatLoopDuration(trace, model.spec),
     openingStep: findOpeningStep(trace, model),
+    ...(trace.property === TIME_CAN_PASS && trace.why?.waiting && { hasTimeStopped: true }),
     ...(definition && {
       source: { at: definition.at, text: definition.text, says: definition.says },
     }),

@@ -72,20 +72,23 @@ test("the page of a node that replies before it writes has the reply and the los
   writeFileSync(file, renderScenarioPage("lock", counterexample!, "quorate check"));
   const { page, problems } = await openPage(browser, pathToFileURL(file).href);
   const lanes = await page.locator(".heads span").allTextContents();
-  expect(lanes).toEqual(["a", "b", "c", "d", "server", "server-store", "client"]);
+  expect(lanes).toEqual(["a", "b", "c", "d", "server", "client"]);
   const labels = await page.locator(".lanes .label").allTextContents();
-  expect(labels.map((label) => label.replaceAll(" ", ""))).toEqual(
-    expect.arrayContaining(['set("granted",true)toserver-store', 'receive("Grant")toclient']),
-  );
+  expect(labels.map((label) => label.replaceAll(" ", ""))).toEqual(['"Ask"', '"Grant"toclient']);
   const ask = counterexample!.steps.findIndex(({ text }) => text.includes('"Ask"'));
   const crash = counterexample!.steps.findIndex(({ fault }) => fault === "crash");
-  expect(await page.locator(".message.lost").count()).toBe(1);
+  expect(await page.textContent(`#step-${ask}`)).toContain('begins store.set("granted", true)');
+  expect(await page.textContent(`#step-${crash}`)).toContain('loses store.set("granted", true)');
+  const rows = await page.locator(".steps li:not([hidden]) .name").allTextContents();
+  expect(rows.filter((row) => row === 'store.get("granted")')).toHaveLength(7);
+  const states = await page.locator('.track[data-name="server"] .box').allTextContents();
+  expect(states.join()).toMatch(/status=down.*status=starting/);
 
   // In a narrow window, selecting a step brings its lane into view.
   await page.setViewportSize({ width: 500, height: 800 });
   await page.reload();
   await page.locator(`#step-${ask}`).dispatchEvent("click");
-  expect(await page.textContent(".messages")).toContain(`server-store)lost in step ${crash}`);
+  expect(await page.textContent(".messages")).toContain('"Grant"(server → client)');
   const dot = (await page.locator(".lanes .chosen .dot").boundingBox())!;
   expect(await page.locator(".run").evaluate((run) => run.scrollLeft)).toBeGreaterThan(0);
   expect(Math.abs(dot.x - 250)).toBeLessThan(250);
@@ -96,7 +99,12 @@ test("the page of a node that replies before it writes has the reply and the los
 test("the page makes room for long statements, and opens with whole rows", async () => {
   const { counterexample } = await explore(checkout(claimThenCharge), { faults: { lose: 1 } });
   const statement = "select guest from bookings where room = $1";
-  const steps = counterexample!.steps.map((step) => ({ ...step, text: statement, notes: [] }));
+  const steps = counterexample!.steps.map((step) => ({
+    ...step,
+    text: statement,
+    notes: [],
+    traffic: (step.traffic ?? []).map((one) => ({ ...one, text: statement })),
+  }));
   writeFileSync(file, renderScenarioPage("checkout", { ...counterexample!, steps }, "quorate"));
   const { page } = await openPage(browser, pathToFileURL(file).href);
   // Of two heights that differ by half a row, at least one would cut a row.

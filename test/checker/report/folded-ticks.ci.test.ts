@@ -69,7 +69,8 @@ const readHeading = (page: Page) => page.locator(".step h2").innerText();
 
 test("thirty ticks have one row, which shows the change of all and fits the window", async () => {
   const { page, problems } = await openCounterexample(false);
-  expect(await listRows(page)).toEqual(["0 initially", "30 tick(), 30 times", "31 ring()"]);
+  expect(await listRows(page)).toEqual(["0 initially", "1–30 tick(), 30 times", "31 ring()"]);
+  expect(await page.locator("#step-30 .number").innerText()).toBe("1–30");
   expect(await page.locator(".lanes .dot").count()).toBe(2);
   expect(await page.locator(".run").evaluate((run) => run.scrollHeight - run.clientHeight)).toBe(0);
   await page.keyboard.press("k");
@@ -91,9 +92,9 @@ test("the buttons and a link to a folded tick select a whole row", async () => {
 test("a tick that sends a message keeps its own row", async () => {
   const { page, problems } = await openCounterexample(true);
   expect((await listRows(page)).slice(1, -1)).toEqual([
-    "9 tick(), 9 times",
+    "1–9 tick(), 9 times",
     "10 tick()",
-    "30 tick(), 20 times",
+    "11–30 tick(), 20 times",
   ]);
   expect(problems).toEqual([]);
 });
@@ -105,11 +106,34 @@ test("explore adds a tick to the row of those before it, and undoes one at a tim
     const url = `http://localhost:${getPort(server)}${getInstancePath(target)}?run=tick.tick`;
     const { page } = await openPage(browser, url);
     await page.getByRole("link", { name: "now = 3" }).click();
-    await expect.poll(() => listRows(page)).toEqual(["0 initially", "3 tick(), 3 times"]);
+    await expect.poll(() => listRows(page)).toEqual(["0 initially", "1–3 tick(), 3 times"]);
     await page.getByRole("link", { name: "Undo step 3" }).click();
-    await expect.poll(() => listRows(page)).toEqual(["0 initially", "2 tick(), 2 times"]);
+    await expect.poll(() => listRows(page)).toEqual(["0 initially", "1–2 tick(), 2 times"]);
   } finally {
     server.close();
     server.closeAllConnections();
   }
+});
+
+test("the page of a clock that stops for good says that time has stopped", async () => {
+  const stopping = () =>
+    spec({
+      name: "stopping",
+      state: { now: instant, isStuck: boolean, isOn: boolean },
+      init: { now: 0, isStuck: false, isOn: false },
+      actions: {
+        tick: { clock: true, guard: (s) => !s.isStuck, effect: (s) => void s.now++ },
+        jam: { effect: (s) => void (s.isStuck = true) },
+        blink: { effect: (s) => void (s.isOn = !s.isOn) },
+      },
+    });
+  const target = instance(stopping, {});
+  const [trace] = (await checkQuickly(target)).violations;
+  const file = join(folder, "stopping.html");
+  writeFileSync(file, renderTracePage(trace, target, NO_SOURCES, "quorate replay"));
+  const { page } = await openPage(browser, pathToFileURL(file).href);
+  expect(await page.textContent("h1")).toBe(
+    "Time has stopped after step 1: no run from there enables a tick again.",
+  );
+  expect(await page.textContent(".end")).toBe("time has stopped");
 });

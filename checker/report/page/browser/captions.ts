@@ -244,7 +244,7 @@ export const groupReads = (data: TraceData): ReadGroup[] => {
   );
 };
 
-/** Puts spaces into words that are too long for a line, after `=` or before a capital if it can. */
+/** Puts spaces into words that are too long for a line, where a name ends if it can. */
 export const breakLongWords = (text: string, maxLength: number): string =>
   text.replace(/\S+/g, (word) => {
     const parts: string[] = [];
@@ -253,7 +253,8 @@ export const breakLongWords = (text: string, maxLength: number): string =>
       // Every line but the first is indented by a space.
       const head = rest.slice(0, maxLength);
       const { length } = (/^.+=(?=.)/.exec(head) ??
-        /^.+(?=[A-Z([])/.exec(head) ?? [head.slice(1)])[0];
+        /^.+(?=[A-Z([])/.exec(head) ??
+        /^.+[.,:/-](?=\D)/.exec(head) ?? [head.slice(1)])[0];
       parts.push(rest.slice(0, length));
       rest = rest.slice(length);
     }

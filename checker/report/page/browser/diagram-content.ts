@@ -16,7 +16,7 @@ import {
 import type { DiagramContent } from "./layout.ts";
 import { groupTransfers, listSendings } from "./messages.ts";
 import { listFieldValues } from "./process-state.ts";
-import { formatRepetitions, getRowSize } from "./rows.ts";
+import { formatRepetitions, formatRowNumber, getRowSize } from "./rows.ts";
 
 const FAULTS = ["crashes", "restarts", "loses", "duplicates"];
 
@@ -102,7 +102,8 @@ export const labelStep = (data: TraceData, step: number): [name: string, details
   const { action, args } = data.steps[step];
   const { fault, connection, isIgnored } = data.facts.steps[step];
   if (fault === "breaks") return ["connection breaks", ""];
-  if (connection === undefined)
+  // The step of a scenario has no arguments, and its name says all.
+  if (connection === undefined || args.client === undefined)
     return [action, formatExtraArgs(data, step) + formatRepetitions(data, step)];
   // The lane shows who learns of the event, so only the other end is named.
   const peer = connection.startsWith("client")
@@ -182,6 +183,7 @@ export const buildContent = (
         ? -1
         : laneNames.indexOf(by),
     ),
+    stepNumbers: steps.map((_, step) => formatRowNumber(data, step)),
     stepNames: steps.map((_, step) => labelStep(data, step).join("")),
   };
 };

@@ -22,7 +22,7 @@ import {
   type SizedTrack,
 } from "./layout.ts";
 import { createLegend } from "./legend.ts";
-import { formatRepetitions, getRowSize } from "./rows.ts";
+import { formatRepetitions, formatRowNumber, getRowSize } from "./rows.ts";
 
 export interface Diagram {
   readonly nodes: readonly HTMLElement[];
@@ -58,7 +58,7 @@ const createRow = (data: TraceData, step: number, select: (step: number) => void
       role: "option",
       id: `step-${step}`,
       "aria-selected": "false",
-      "aria-label": `${step} ${step === 0 ? "initially" : (data.steps[step].title ?? formatAction(data.steps[step]))}${formatRepetitions(data, step)}`,
+      "aria-label": `${formatRowNumber(data, step)} ${step === 0 ? "initially" : (data.steps[step].title ?? formatAction(data.steps[step]))}${formatRepetitions(data, step)}`,
       hidden: getRowSize(data, step) === 0,
       class: isFault(data.facts.steps[step]) && "fault",
       click: () => select(step),
@@ -66,7 +66,7 @@ const createRow = (data: TraceData, step: number, select: (step: number) => void
     el(
       "span",
       {},
-      el("span", { class: "number" }, step),
+      el("span", { class: "number" }, formatRowNumber(data, step)),
       el(
         "span",
         { class: "caption" },
@@ -105,6 +105,7 @@ const describeEnding = (data: TraceData): Child => {
       el("a", { href: `#step-${loop + 1}` }, `step ${loop + 1}`),
       facts.loopDuration !== undefined && `, ${facts.loopDuration} later each time`,
     ];
+  if (facts.hasTimeStopped) return "time has stopped";
   if (kind === "deadlock") return why?.waiting ? "no run can finish" : "no action is enabled";
   if (why?.error !== undefined) return "an error occurs here";
   if (why?.rising !== undefined)

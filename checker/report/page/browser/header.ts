@@ -6,6 +6,7 @@ import type { TraceData, TraceFacts } from "../page-data.ts";
 import type { Reason } from "../reasons.ts";
 import { formatValue } from "../values.ts";
 import { type Child, code, el } from "./dom.ts";
+import { fitsHeader, renderFailureRows } from "./failure.ts";
 import { getRowSize } from "./rows.ts";
 
 const joinList = (parts: readonly Child[]) =>
@@ -38,6 +39,11 @@ const describeVerdict = (data: TraceData): Child => {
       ` enabled ${last === 0 ? "initially" : `after ${steps}`}`,
     ];
   }
+  if (data.facts.hasTimeStopped)
+    return [
+      el("span", { class: "wrong" }, "Time has stopped"),
+      ` after step ${last}: no run from there enables a tick again`,
+    ];
   if (data.why?.waiting !== undefined && (data.kind === "deadlock" || data.property === undefined))
     return [
       el("span", { class: "wrong" }, "Deadlock"),
@@ -135,11 +141,16 @@ const describeReasons = (data: TraceData): Child => {
 /** Says in words what the property means, if its author wrote a comment above it. */
 const describeMeaning = (data: TraceData): Child => {
   const comment = data.facts.source?.says;
-  // A scenario has no property to quote, and its text is the message of the failure.
   const isExpectation = data.kind !== "witness" && data.facts.source?.text !== undefined;
   const label = isExpectation && "Expected: ";
   return comment !== undefined && el("p", { class: "meaning" }, label, comment);
 };
+
+const describeFailure = ({ failure }: TraceFacts): Child =>
+  failure !== undefined && [
+    failure.summary !== undefined && el("p", { class: "meaning" }, failure.summary),
+    fitsHeader(failure) && renderFailureRows(failure),
+  ];
 
 /** Names the property's line, and quotes it if it is short. The last step's details always do. */
 const quoteProperty = ({ source }: TraceFacts): Child => {
@@ -236,6 +247,7 @@ export const createHeader = (data: TraceData, showHelp: () => void): HTMLElement
           data.kind !== undefined && el("p", { class: "meaning" }, describeVerdict(data), "."),
         ],
     describeMeaning(data),
+    describeFailure(facts),
     data.annotations?.outcome === undefined && describeReasons(data),
     linkRepeatedRound(data),
     linkEnvironmentSteps(data),

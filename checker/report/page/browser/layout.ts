@@ -12,6 +12,7 @@ export interface DiagramContent {
   readonly hasLoop: boolean;
   readonly lanes: readonly Track[];
   readonly columns: readonly Track[];
+  readonly stepNumbers: readonly string[];
   readonly stepNames: readonly string[];
   /** False for each tick that the row of a later one stands for. It takes no room. */
   readonly hasRow: readonly boolean[];
@@ -126,7 +127,7 @@ const ROW_PADDING = 8;
 /** The space below the last box of a row. */
 const ROW_BOTTOM_GAP = 6;
 
-/** The gutter has room for the digits of the last step's number, and this padding. */
+/** The gutter has room for the longest number of a row, and this padding. */
 const GUTTER_PADDING = 32;
 const PHONE_GUTTER_PADDING = 20;
 const DIGIT_WIDTH = 8;
@@ -429,9 +430,9 @@ export const layOut = (
   freeHeight: number,
   density: Density = SPACIOUS,
 ): Layout => {
-  const { isRace, hasLoop, stepNames } = content;
+  const { isRace, hasLoop, stepNumbers } = content;
   const padding = width < PHONE_WIDTH ? PHONE_GUTTER_PADDING : GUTTER_PADDING;
-  const gutter = padding + String(stepNames.length - 1).length * DIGIT_WIDTH;
+  const gutter = padding + maxOf(stepNumbers.map(({ length }) => length)) * DIGIT_WIDTH;
   const margin = hasLoop ? LOOP_MARGIN : isRace ? 0 : SEQUENCE_MARGIN;
   const across = (isRace ? layOutRace : layOutSequence)(content, gutter, width - margin, density);
   const columnsLeft = across.left + across.lanesWidth + margin;

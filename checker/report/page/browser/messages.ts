@@ -2,7 +2,7 @@
 // the DOM.
 
 import type { TracedMessage } from "../../trace-events.ts";
-import type { TraceData } from "../page-data.ts";
+import type { PageMessage, TraceData } from "../page-data.ts";
 import { formatValue, getMessageType, isSame, listMessageFields } from "../values.ts";
 import { isHidden, omitHiddenFields } from "./hidden.ts";
 
@@ -35,7 +35,8 @@ export interface TransferGroup {
  * Lists the steps that receive a message. In a network that keeps every message, many steps may
  * look one up. Only a process's first look is a receipt, unless the message is the step's argument.
  */
-const listReceipts = ({ steps, facts }: TraceData, message: TracedMessage) => {
+const listReceipts = ({ steps, facts }: TraceData, message: PageMessage) => {
+  if (message.duplicated !== undefined) return message.received;
   const isArgument = (step: number) =>
     Object.values(steps[step].args).some((arg) => isSame(arg, message.value));
   // A sender receives its own message only if it counts it with those of others, as for a quorum.

@@ -39,7 +39,8 @@ export class Router {
     const { x, y, lanes } = this.#layout;
     const side = (lane === undefined ? from === lanes.length - 1 : lane < from) ? -1 : 1;
     const start: Point = [side < 0 ? label[0] : label[2], (label[1] + label[3]) / 2];
-    if (fate === "flying") {
+    // A message that is lost in the step that sends it has no lower row to point at.
+    if (fate === "flying" || (fate === "lost" && y(step) < start[1])) {
       const end: Point = [start[0] + (side * CHANNEL_WIDTH) / 2, start[1]];
       return { d: `M${start}L${end}`, end, approach: start };
     }

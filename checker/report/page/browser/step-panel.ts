@@ -4,7 +4,7 @@ import { INTERNAL } from "../../../../specs/language/process-metadata.ts";
 import type { Json } from "../../../result.ts";
 import type { Shape } from "../../state-shape.ts";
 import type { StepEvent, TracedMessage } from "../../trace-events.ts";
-import type { PageStep, State, TraceData, TraceFacts } from "../page-data.ts";
+import type { PageMessage, PageStep, State, TraceData, TraceFacts } from "../page-data.ts";
 import {
   formatAction,
   formatMemberChange,
@@ -90,11 +90,18 @@ const renderDifference = (old: Json, now: Json, shape?: Shape) => {
   ];
 };
 
-const describeFate = ({ received, lost, kept }: TracedMessage): Child => {
+/** Says what has become of a message, or with `receipt` 1, of its copy. */
+const describeEnd = ({ received, lost, kept, laterFate }: PageMessage, receipt: number): Child => {
   if (lost !== undefined) return ["lost in ", link(lost)];
-  if (received.length > 0) return ["received in ", link(received[0].step)];
+  if (received.length > receipt) return ["received in ", link(received[receipt].step)];
+  if (laterFate !== undefined) return `${laterFate} after the last step that is shown`;
   return kept ? "never received" : "still in flight at the end";
 };
+
+const describeFate = (message: PageMessage): Child =>
+  message.duplicated === undefined
+    ? describeEnd(message, 0)
+    : ["duplicated in ", link(message.duplicated), "; the copy is ", describeEnd(message, 1)];
 
 const describeOrigin = ({ sent }: TracedMessage): Child =>
   sent === 0 ? "in the initial state" : ["sent in ", link(sent)];
@@ -127,6 +134,11 @@ const renderEffects = (
   const sent = facts.messages.filter((message) => message.sent === index);
   const messageRows = [
     ...received.map((message) => renderMessage("received", message, describeOrigin(message))),
+    ...facts.messages
+      .filter(({ duplicated }) => duplicated === index)
+      .map((message) =>
+        renderMessage("duplicated", message, ["the copy is ", describeEnd(message, 1)]),
+      ),
     ...lost.map((message) => renderMessage("lost", message, describeOrigin(message))),
     ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
     ...(facts.dropped ?? [])
