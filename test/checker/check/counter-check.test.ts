@@ -204,8 +204,8 @@ describe("a raised counter", () => {
     const result = await check(broken);
     expect(resultText(result)).toMatch(/Put\(.*version=1\d\)[\s\S]*hasLatest does not hold/);
     const trace = JSON.parse(JSON.stringify(result.violations[0]));
-    const { messages } = buildTraceData(trace, buildModel(broken), NO_SOURCES);
-    expect(JSON.stringify(messages)).toMatch(/version\W+1\d/);
+    const page = buildTraceData(trace, buildModel(broken), NO_SOURCES);
+    expect(JSON.stringify(page)).toMatch(/"version":1\d/);
     expect(replay(trace, broken).confirmed).toBe(true);
   });
 
