@@ -30,6 +30,7 @@ const createProject = (release = "1d859d69") => {
     "late-fault.mjs",
     "late-copy.mjs",
     "late-answer.mjs",
+    "late-idle.mjs",
     "rows.mjs",
   ])
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
@@ -147,6 +148,15 @@ test.for([
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: "violated",
     checkpoint: { restarted: expect.stringContaining("now behaves differently") },
+  });
+});
+
+test("a released checkpoint that took an idle service for a deadlock leads to a pass", async () => {
+  const args = ["check", "./late-idle.mjs", "--checkpoint", "saved", "--json"];
+  const { stdout } = await runCli(createProject("0.13.0").cwd, ...args);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "verified",
+    checkpoint: { from: 401 },
   });
 });
 
