@@ -369,7 +369,7 @@ test("links between steps stay inside the viewer", async () => {
   await viewer().getByText(`Step ${step} of`).waitFor();
 });
 
-test("the viewer follows the site's theme", async () => {
+test("the viewer follows the site's theme, and keeps its selected step", async () => {
   await page.goto(`${site}playground.html?example=withdrawal/2`);
   const readBackground = async () => {
     await viewer().locator("h1").waitFor();
@@ -377,8 +377,10 @@ test("the viewer follows the site's theme", async () => {
     return frame!.evaluate("getComputedStyle(document.body).backgroundColor");
   };
   expect(await readBackground()).toBe("rgb(255, 255, 255)");
+  await viewer().locator("#step-1").dispatchEvent("click");
   await page.getByRole("switch").first().click();
   await expect.poll(readBackground).toBe("rgb(20, 23, 26)");
+  expect(await viewer().locator("#step-1").getAttribute("aria-selected")).toBe("true");
 });
 
 test("search finds a page", async () => {

@@ -84,6 +84,16 @@ test("a spec that is pasted over an example is checked with its own instances", 
   await chooseExample("two-phase-commit");
   expect(await checkSpec(BOOKING)).toMatch(/^violated ?booking\/2 neverOversold/);
   expect(await checkSpec(FIXED)).toMatch(/^verified ?withdrawal\/2 /);
+  expect(await page.locator(".playground .types").innerText()).toMatch(
+    /^No type errors\.\s+The check did not use .*instances\.ts/,
+  );
+});
+
+test("a new spec comes back at an address that names no example", async () => {
+  await press("New spec");
+  await expectText("withinLimit");
+  await page.goto(page.url().split("?")[0]);
+  await expectText("withinLimit");
 });
 
 test("New spec opens a spec that is verified, and keeps the earlier one", async () => {
@@ -143,6 +153,7 @@ test("the edits of a shared spec stay within reach, and its link says that there
   await page.goto(link);
   await page.getByText("This spec came from a link").waitFor();
   await typeSpec(`// My edit\n${BOOKING}`);
+  expect(page.url()).not.toContain("#spec=");
 
   await page.locator("#limits .header-anchor").click();
   await page.reload();

@@ -31,9 +31,17 @@ const usesConsole = computed(() =>
   Object.values(state.files).some((text) => /\bconsole\.\w/.test(text)),
 );
 const { isDark } = useData();
-const viewer = computed(
-  () => state.outcome?.trace && renderViewer(state.outcome.trace, isDark.value),
+const viewerElement = ref<HTMLIFrameElement>();
+const viewer = ref<string>();
+
+// A new page would forget the selected step, so the frame is only told of a change of the theme.
+watch(
+  () => state.outcome?.trace,
+  (trace) => (viewer.value = trace && renderViewer(trace, isDark.value)),
 );
+const sendTheme = () =>
+  viewerElement.value?.contentWindow?.postMessage({ scheme: isDark.value ? "dark" : "light" }, "*");
+watch(isDark, sendTheme);
 
 watch(
   () => state.outcome,
@@ -118,10 +126,13 @@ watch(
         <div ref="editorElement" class="editor" />
         <div class="types">
           <template v-if="!state.types">Checking types…</template>
-          <template v-else-if="!state.types.problems">The type checker did not run.</template>
-          <template v-else-if="state.types.problems.length === 0">No type errors.</template>
+          <template v-else-if="!state.typeProblems">The type checker did not run.</template>
+          <template v-else-if="state.typeProblems.length === 0">No type errors.</template>
+          <template v-if="state.unusedFiles.length > 0">
+            The check did not use {{ state.unusedFiles.join(", ") }}.
+          </template>
           <button
-            v-for="(problem, index) in state.types?.problems"
+            v-for="(problem, index) in state.typeProblems"
             :key="index"
             type="button"
             @click="state.showLocation(problem)"
@@ -159,7 +170,15 @@ watch(
           <code>console.log</code> prints to your browser's developer console, not to this page.
         </div>
         <!-- The key replaces the frame, because loading a new page into it would add to the history. -->
-        <iframe v-if="viewer" :key="viewer" title="Counterexample" sandbox="allow-scripts" :srcdoc="viewer" />
+        <iframe
+          v-if="viewer"
+          :key="viewer"
+          ref="viewerElement"
+          title="Counterexample"
+          sandbox="allow-scripts"
+          :srcdoc="viewer"
+          @load="sendTheme"
+        />
         <details v-if="state.outcome?.report" :open="!viewer">
           <summary>Report</summary>
           <pre>{{ state.outcome.report }}</pre>

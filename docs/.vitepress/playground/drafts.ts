@@ -39,6 +39,11 @@ export const loadDraft = (name: string): Draft | undefined => load(`draft:${name
 
 export const saveDraft = (name: string, draft: Draft): void => save(`draft:${name}`, draft);
 
+/** The name of the example or the spec that was open last. */
+export const loadLastOpened = (): string | undefined => load("last-opened");
+
+export const saveLastOpened = (name: string): void => save("last-opened", name);
+
 export const loadOwnSpecs = (): readonly OwnSpec[] => load("own-specs") ?? [];
 
 /** Saves a spec under the first name of the form `PREFIX-1` that is free. */

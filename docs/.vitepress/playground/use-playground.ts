@@ -1,7 +1,14 @@
 // The state of the playground and what its controls do. Playground.vue displays it.
 import { computed, onBeforeUnmount, onMounted, type Ref, ref, shallowRef } from "vue";
 import exampleData from "./dist/examples.json";
-import { addOwnSpec, loadDraft, loadOwnSpecs, saveDraft } from "./drafts.ts";
+import {
+  addOwnSpec,
+  loadDraft,
+  loadLastOpened,
+  loadOwnSpecs,
+  saveDraft,
+  saveLastOpened,
+} from "./drafts.ts";
 import { Editor, type Mark } from "./editor.ts";
 import { NEW_SPEC } from "./new-spec.ts";
 import { startCheck } from "./sandbox.ts";
@@ -51,6 +58,12 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
   );
   /** The latest answer of the type checker, and the text that it is for. */
   const types = shallowRef<{ files: Project["files"]; problems: TypeProblem[] | undefined }>();
+  /** The files that the last check did not load, as after pasting another spec over an example. */
+  const unusedFiles = shallowRef<readonly string[]>([]);
+  /** Undefined until the type checker has answered, or if it did not run. */
+  const typeProblems = computed(() =>
+    types.value?.problems?.filter(({ file }) => !unusedFiles.value.includes(file)),
+  );
   const typeChecker = new TypeChecker();
   let typeCheckTimer: ReturnType<typeof setTimeout>;
   let editor: Editor;
@@ -120,6 +133,8 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
   const open = (example: Example) => {
     clearOutcome();
     original.value = example;
+    saveLastOpened(example.name);
+    unusedFiles.value = [];
     const draft = loadDraft(example.name) ?? example;
     files.value = draft.files ?? example.files;
     choices.value = draft.choices;
@@ -170,6 +185,8 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
     save();
     isStale.value = true;
     link.value = "";
+    // Whoever copied the address now would share the text from before the edit.
+    if (location.hash.startsWith(SHARE_PREFIX)) updateAddress();
     scheduleTypeCheck();
   };
 
@@ -223,6 +240,11 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
   const receive = (message: WorkerMessage, checked: Project["files"]) => {
     if (message.type === "loaded") {
       unused = message.unused;
+      unusedFiles.value = unused
+        .filter(
+          ({ file, line, lastLine }) => line === 1 && lastLine === checked[file].split("\n").length,
+        )
+        .map(({ file }) => file);
       updateChoices(message);
     } else if (message.type === "mutant") {
       showMutation(message.mutated);
@@ -296,10 +318,17 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
     ];
     const known = ownSpecs.value.find(({ fragment }) => fragment === hash);
     open(known ?? addSpec("shared", { ...shared, choices, fragment: hash }));
-    updateAddress(hash);
+    updateAddress(isEdited.value ? "" : hash);
     notice.value = isEdited.value
       ? "You have edited the spec of this link. Reset restores the link's text."
       : "This spec came from a link. Read it, and press Check to run it.";
+  };
+
+  /** The link in the top bar names no example. It must not take the place of the reader's own work. */
+  const findWorkInProgress = (): Example | undefined => {
+    const name = loadLastOpened();
+    const edited = BUILT_IN_EXAMPLES.filter((one) => loadDraft(one.name)?.files !== undefined);
+    return [...ownSpecs.value, ...edited].find((one) => one.name === name);
   };
 
   /** `?example=redlock` opens an example, and `?example=redlock/flawed` also checks an instance. */
@@ -309,7 +338,7 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
       ownSpecs.value.find(({ name }) => name === target) ??
       BUILT_IN_EXAMPLES.find(({ name }) => name === target?.split("/")[0]) ??
       BUILT_IN_EXAMPLES.find(({ choices }) => choices.some(({ label }) => label === target));
-    open(example ?? BUILT_IN_EXAMPLES[0]);
+    open((target === null ? findWorkInProgress() : example) ?? BUILT_IN_EXAMPLES[0]);
     if (target === null || target === example?.name) return;
     const linked = example?.choices.find(({ label }) => label === target);
     if (linked === undefined) {
@@ -357,6 +386,8 @@ export const usePlayground = (editorElement: Ref<HTMLElement | undefined>) => {
     isStale,
     isEdited,
     types,
+    typeProblems,
+    unusedFiles,
     showFile,
     showLocation,
     showRange,

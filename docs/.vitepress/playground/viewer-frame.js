@@ -9,11 +9,17 @@ document.addEventListener("click", (event) => {
 });
 
 // The viewer follows the site's theme, which may differ from the system's.
-const { scheme } = document.documentElement.dataset;
-document.documentElement.style.colorScheme = scheme;
-for (const { media } of document.styleSheets[0].cssRules)
-  if (media?.mediaText === "(prefers-color-scheme: dark)")
-    media.mediaText = scheme === "dark" ? "all" : "not all";
+const darkQueries = Array.from(document.styleSheets[0].cssRules, ({ media }) => media).filter(
+  (media) => media?.mediaText === "(prefers-color-scheme: dark)",
+);
+const setScheme = (scheme) => {
+  document.documentElement.style.colorScheme = scheme;
+  for (const media of darkQueries) media.mediaText = scheme === "dark" ? "all" : "not all";
+};
+setScheme(document.documentElement.dataset.scheme);
+addEventListener("message", ({ source, data }) => {
+  if (source === parent && ["dark", "light"].includes(data?.scheme)) setScheme(data.scheme);
+});
 
 // A preview shows only the verdict and the diagram.
 if ("preview" in document.documentElement.dataset) {
