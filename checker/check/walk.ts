@@ -1,8 +1,10 @@
 // `walk`: the typed public interface for stepping through a spec by hand. `Walker` implements it.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import type { Read } from "../../specs/language/types/type.ts";
 import { buildModel } from "../model/definition/build-model.ts";
+import { AMPLE_ROOM, applyRoom } from "../model/definition/network-room.ts";
 import type { Json, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
@@ -83,4 +85,7 @@ export const walk = <D extends AnySpec>(
   instance: Instance<D>,
   options: { readonly initial?: number } = {},
 ): Walk<D> =>
-  new Walker(buildModel(instance, undefined, false), options.initial ?? 0) as unknown as Walk<D>;
+  new Walker(
+    buildModel(applyRoom(instance, AMPLE_ROOM), undefined, false),
+    options.initial ?? 0,
+  ) as unknown as Walk<D>;

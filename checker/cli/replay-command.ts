@@ -9,6 +9,7 @@ import { formatReplayResult } from "../report/replay-text.ts";
 import { validateHiddenVariables } from "../report/shown-state.ts";
 import { escapeControlCharacters, joinReport } from "../report/text-layout.ts";
 import { refreshDerivedValues } from "../trace/derived-values.ts";
+import { restoreRoom } from "../trace/trace-room.ts";
 import { chooseColors } from "./choose-colors.ts";
 import type { ReplayFlags } from "./flags.ts";
 import { quoteForShell } from "./paths.ts";
@@ -28,7 +29,7 @@ export const replayCommand = async (
   const { trace: saved, instance } = await loadTrace(file, target, createTargetSources(cwd));
   validateHiddenVariables(instance.spec, hide);
   const result = replay(saved, instance);
-  const trace = refreshDerivedValues(result.trace ?? saved, instance.spec);
+  const trace = refreshDerivedValues(result.trace ?? saved, restoreRoom(instance, saved).spec);
   const context = {
     ...createReportContext(instance, cwd, chooseColors(process.stdout, process.env)),
     hidden: hide,

@@ -7,11 +7,15 @@ import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { evaluatePredicate } from "../model/call-spec.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
+import { applyRoom } from "../model/definition/network-room.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import { buildWithoutSearchLimits } from "../model/schema/search-limits.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
+
+/** The network of real code is not bound by a size that only keeps a search finite. */
+const UNLIMITED_ROOM = { size: Number.MAX_SAFE_INTEGER, whenFull: "overflow" } as const;
 
 const withInvariants = new WeakMap<object, Model>();
 const withoutInvariants = new WeakMap<object, Model>();
@@ -22,7 +26,11 @@ export const getFollowedModel = (instance: Instance<AnySpec>, invariants = true)
   const known = models.get(instance);
   if (known) return known;
   const properties = invariants ? listInvariantNames(instance) : [];
-  const model = buildWithoutSearchLimits(() => buildModel(instance, properties));
+  const model = buildWithoutSearchLimits(() => ({
+    ...buildModel(applyRoom(instance, UNLIMITED_ROOM), properties),
+    instance,
+    spec: instance.spec,
+  }));
   validateBounds(model);
   const { name, repeatable, followUps, actions } = model.spec;
   rejectUnknownMembers(`${name}.repeatable`, repeatable, Object.keys(actions));

@@ -14,7 +14,6 @@ import { addOmittedArguments, type Model, type ModelAction } from "../model/defi
 import { formatUnknown } from "../model/schema/format.ts";
 import { memoizeByObject } from "../model/schema/memoize.ts";
 import type { Untyped } from "../model/schema/schema.ts";
-import { runWithRoom } from "../model/state/networks.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { type Coverage, MatchTally } from "./coverage.ts";
 import { getAllFields } from "./coverage-gaps.ts";
@@ -100,9 +99,7 @@ export class IncrementalWatch<State, T extends ImplementationStep> {
     this.steps++;
     const hint = mapStep(this.model.target, this.mapping, step, before, after);
     const named = this.parseHint(hint, step.action);
-    const divergence = runWithRoom(() =>
-      this.lockstep.follow(toLockstepStep(step, named), this.compare),
-    );
+    const divergence = this.lockstep.follow(toLockstepStep(step, named), this.compare);
     if (divergence) return this.end(divergence);
     if (named.length === 0) return CONFORMS;
     this.tally.addCertain(named);

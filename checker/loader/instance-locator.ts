@@ -1,5 +1,6 @@
 // Lets a worker find an instance again. Functions cannot be sent to another thread or process, so
 // the worker gets a description, imports the instance's module and looks for a match.
+
 import {
   type AnySpec,
   type Instance,
@@ -9,6 +10,8 @@ import {
 import { getSpecFunction } from "../../specs/language/instance.ts";
 import { findSharedBounds, getDeclaredOptions } from "../model/definition/declared-options.ts";
 import { getRelativeTime } from "../model/definition/model.ts";
+import { getRoom } from "../model/definition/network-room.ts";
+import type { NetworkRoom } from "../result.ts";
 import { listInstances } from "./exported-instances.ts";
 import { importModule, type Module } from "./import-module.ts";
 import { attempt } from "./project/lookups.ts";
@@ -27,6 +30,8 @@ export interface InstanceLocator {
   readonly boundsText: string;
   /** For the finite form of an instance with instants: what it remembers of the past. */
   readonly timeMemory?: object;
+  /** The size that the search gives the networks, if it is not the declared one. */
+  readonly room?: NetworkRoom;
 }
 
 /** These options describe an instance but do not affect its search. */
@@ -49,6 +54,7 @@ export const createLocator = (instance: AnyInstance): InstanceLocator | undefine
   const bounds = listSearchOptions(instance);
   const declared = getDeclaredOptions(instance);
   const relativeTime = getRelativeTime(instance);
+  const room = getRoom(instance);
   return {
     module: address.module,
     target,
@@ -59,6 +65,7 @@ export const createLocator = (instance: AnyInstance): InstanceLocator | undefine
     ),
     boundsText: toComparableText(bounds),
     ...(relativeTime && { timeMemory: relativeTime.memory }),
+    ...(room && { room }),
   };
 };
 

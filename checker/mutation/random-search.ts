@@ -1,8 +1,11 @@
 // Random runs on an instance that is too large to check once for every mutant. Unlike `simulate`,
 // this does not shrink a failing run, which would take longer than finding it.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { DEFAULT_TUNING } from "../engines/compiled/kernel/tuning.ts";
+import { isFromCatalogue } from "../loader/catalogue-origin.ts";
 import { buildModel } from "../model/definition/build-model.ts";
+import { applyRoom } from "../model/definition/network-room.ts";
 import { realClock, yieldToEventLoop } from "../platform/runtime.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import { runWithWatchdog } from "../search/watchdog.ts";
@@ -19,13 +22,16 @@ export interface RandomFailure {
 }
 
 const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
+/** An overflow kills no mutant, because the network has room. Only a built-in instance is known to fit. */
+const ROOM = { size: 16, whenFull: "lose" } as const;
 
 export const searchRandomly = async (
   instance: Instance<AnySpec>,
   seconds: number,
   signal?: AbortSignal,
 ): Promise<RandomFailure | undefined> => {
-  const model = { ...buildModel(instance, undefined, false), witnesses: [] };
+  const sized = isFromCatalogue({ instance }) ? instance : applyRoom(instance, ROOM);
+  const model = { ...buildModel(sized, undefined, false), witnesses: [] };
   const plan = { ...DEFAULTS, seed: 1, runs: Infinity, bytes: DEFAULTS.memory * MEBIBYTE };
   const simulator = new Simulator(model, plan, TUNING);
   const deadlineMs = realClock.now() + seconds * 1_000;

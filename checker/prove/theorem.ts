@@ -100,10 +100,10 @@ const listConditions = (system: System): string[] => {
   );
 };
 
-/** A list that is translated is proved to fit its `atMost`. */
+/** A list that is translated is proved to fit its `atMost`. A network has room, unless it claims a size. */
 const hasCapacity = (type: Untyped, ignoresLists: boolean): boolean =>
   (type.atMost !== undefined &&
-    type.whenFull !== "loseNewest" &&
+    (type.kind !== "network" || type.whenFull === "error") &&
     (type.kind !== "list" || ignoresLists)) ||
   [type.kind === "map" ? type.values : type.of, ...Object.values(type.fields ?? {})].some(
     (inner) => inner && hasCapacity(inner, ignoresLists),

@@ -12,6 +12,7 @@ import { createErrorLocator, type ErrorLocator } from "../source/error-location.
 import { createOriginalTextFinder, type OriginalTextFinder } from "../source/original-text.ts";
 import { findInstanceModule } from "../source/spec-location.ts";
 import { withCountersOf } from "../trace/beyond-counters.ts";
+import { restoreRoom } from "../trace/trace-room.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 import { listPileUpRemedies } from "./pile-up-remedies.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
@@ -88,7 +89,7 @@ export const createReportContext = (
     hasWithin: instance.options.within !== undefined,
     formatMessages: (trace, hidden) => withCountersOf(trace, () => formatMessages(trace, hidden)),
     listRemedies: (trace) =>
-      listPileUpRemedies(trace, () => buildModel(instance, undefined, false)),
+      listPileUpRemedies(trace, () => buildModel(restoreRoom(instance, trace), undefined, false)),
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),

@@ -187,6 +187,15 @@ export const describeFailure = (
   return { ...shown, verdict, violations, message };
 };
 
+/** Returns the error that has ended the failing run, if that run has one. */
+export const explainFailingRun = (model: Model, simulator: Simulator): SpecError | undefined => {
+  const found = simulator.failingRun;
+  if (found?.failure.kind !== "error") return undefined;
+  const { states, failure = found.failure } = simulator.statesOn(found.run, found.failure);
+  const decoded = states.map((words) => decode(simulator.layout.root, words));
+  return explainFailure(model, failure, decoded, simulator.liveness !== undefined);
+};
+
 /** A failure that does not recur means an impure spec. Only a SpecError's message is kept. */
 const describeUnreproducible = (
   model: Model,

@@ -7,6 +7,7 @@ import { confirmEndOfRun } from "../check/confirm-run.ts";
 import type { ReplayResult } from "../check/replay.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
+import { applyRoom } from "../model/definition/network-room.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
@@ -15,12 +16,13 @@ import { NO_COLORS } from "../report/colors.ts";
 import { createReportContext } from "../report/context.ts";
 import { formatReplayResult } from "../report/replay-text.ts";
 import { joinReport } from "../report/text-layout.ts";
-import type { Json, PropertyKind, Trace } from "../result.ts";
+import type { Json, NetworkRoom, PropertyKind, Trace } from "../result.ts";
 import { evaluateStep } from "../search/enabled-steps.ts";
 import { withCountersOf } from "../trace/beyond-counters.ts";
 import { buildTraceHeader } from "../trace/build-trace.ts";
 import { ReplayMismatch } from "../trace/confirm-trace.ts";
 import { buildClaimedTrace, type Claim, findSimilarRun } from "../trace/similar-run.ts";
+import { giveRoomForSteps } from "../trace/trace-room.ts";
 import { Walker } from "../trace/walker.ts";
 import {
   findArguments,
@@ -48,6 +50,8 @@ export interface WrittenRun<D extends AnySpec = AnySpec> {
   readonly cannotFinish?: boolean;
   /** Lets the run take a `counter` beyond its bound, up to 100. */
   readonly beyondCounters?: boolean;
+  /** The `room` of the trace, if the run relies on the size of a network. */
+  readonly room?: NetworkRoom;
 }
 
 /**
@@ -97,9 +101,13 @@ interface FittedRun {
 /** Checks all steps before any is taken, so that a disabled step cannot hide a later misfit. */
 const fitRun = (
   instance: Instance<AnySpec>,
-  { property, initial = 0, steps, loop, forced, cannotFinish, beyondCounters }: WrittenRun,
+  { property, initial = 0, steps, loop, forced, cannotFinish, beyondCounters, room }: WrittenRun,
 ): FittedRun => {
-  const bounded = buildModel(instance, [property], false);
+  // The search for a way out of the last state ends only in a network of some size.
+  const searchesOn =
+    cannotFinish || (loop === undefined && property in (instance.spec.liveness ?? {}));
+  const sized = searchesOn ? applyRoom(instance, room) : giveRoomForSteps(instance, room);
+  const bounded = buildModel(sized, [property], false);
   const model = beyondCounters ? liftFaultBound(bounded) : bounded;
   const fitted = steps.map(([action, args = {}], index) => {
     try {

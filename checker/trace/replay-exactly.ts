@@ -10,6 +10,7 @@ import type { Trace } from "../result.ts";
 import { withCountersOf } from "./beyond-counters.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "./confirm-trace.ts";
 import { isUnfinishable } from "./stuck-trace.ts";
+import { restoreRoom } from "./trace-room.ts";
 import { findFormatError } from "./validate-trace.ts";
 
 /** The outcome of `replay`. */
@@ -29,7 +30,7 @@ export interface ReplayResult {
 /** Like `replay`, but every recorded state must occur. It checks the checker's own traces. */
 export const replayExactly = (trace: Trace, instance: Instance<AnySpec>): ReplayResult => {
   try {
-    return withCountersOf(trace, () => confirmTrace(trace, instance));
+    return withCountersOf(trace, () => confirmTrace(trace, restoreRoom(instance, trace)));
   } catch (error) {
     return refute(error);
   }

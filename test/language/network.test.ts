@@ -61,11 +61,12 @@ test("any() accepts only declared message types", () => {
   );
 });
 
-test('whenFull defaults to "error"', () => {
+test("a network has no whenFull by default, and needs no atMost", () => {
   expect(unordered({ between: Node, messages: { Ask: {} }, atMost: 1 })).toMatchObject({
-    whenFull: "error",
+    whenFull: undefined,
     atMost: 1,
   });
+  expect(unordered({ between: Node, messages: { Ask: {} } })).toMatchObject({ atMost: 4 });
   expect(
     ordered({ between: Node, messages: { Ask: {} }, atMost: 1, whenFull: "loseNewest" }),
   ).toMatchObject({

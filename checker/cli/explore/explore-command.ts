@@ -1,10 +1,13 @@
 // `quorate explore`: steps through a spec by hand, in the browser (explore-server.ts) or, with
 // `--text`, in the terminal (explore-in-terminal.ts).
+
 import { spawn } from "node:child_process";
 import { print, printToStderr } from "../../../impl/cli/output.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
+import { AMPLE_ROOM, applyRoom } from "../../model/definition/network-room.ts";
 import { buildRoute, type Route } from "../../trace/route.ts";
+import { giveRoomForSteps } from "../../trace/trace-room.ts";
 import type { ExploreFlags } from "../flags.ts";
 import { findTargets } from "../targets/find-targets.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
@@ -80,13 +83,15 @@ const findStartingPoint = async (
       ...(constants === undefined ? {} : { constants }),
       ...(mutant === undefined ? {} : { mutant }),
     };
-    return { instances: await findTargets(query, sources), route: EMPTY_ROUTE };
+    const instances = await findTargets(query, sources);
+    return { instances: instances.map((one) => applyRoom(one, AMPLE_ROOM)), route: EMPTY_ROUTE };
   }
   if (constants !== undefined || mutant !== undefined)
     throw new SpecError(
       "a saved trace already records its constants and its mutant. Remove --constants and --mutant.",
     );
-  const { trace, instance } = await loadTrace(argument, undefined, sources);
+  const { trace, instance: declared } = await loadTrace(argument, undefined, sources);
+  const instance = giveRoomForSteps(declared, trace.room);
   return {
     instances: [instance],
     route: buildRoute(buildModel(instance, undefined, false), trace.steps),

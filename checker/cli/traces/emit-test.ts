@@ -1,5 +1,6 @@
 // Implements `replay --emit-test`: works out how a test can import a trace's instance, and which
 // test runner the project uses.
+
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,6 +13,7 @@ import { isWitnessRun } from "../../report/witness-run.ts";
 import type { Trace } from "../../result.ts";
 import { expectsViolation } from "../../testing/run-assertions.ts";
 import { buildRoute } from "../../trace/route.ts";
+import { restoreRoom } from "../../trace/trace-room.ts";
 import type { TestRunner } from "../flags.ts";
 import { toImportSpecifier } from "../paths.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
@@ -27,7 +29,8 @@ export const generateTest = async (
     throw new SpecError(
       "--emit-test needs a trace that violates a property, but this trace violates none.",
     );
-  const initial = buildRoute(buildModel(instance, undefined, false), trace.steps.slice(0, 1)).from;
+  const model = buildModel(restoreRoom(instance, trace), undefined, false);
+  const initial = buildRoute(model, trace.steps.slice(0, 1)).from;
   const isVitest = runner === "vitest" || (runner === "auto" && usesVitest(cwd));
   return formatTestFile(
     trace,

@@ -6,7 +6,6 @@
 // does so for each of many runs. etcd-raft.ts follows traces in etcd's format.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { runWithRoom } from "../../model/state/networks.ts";
 import { RunFollower } from "../run-follower.ts";
 import { EMPTY_VIEW } from "../tracker.ts";
 import {
@@ -85,10 +84,6 @@ class LoggedRun {
   }
 
   follow(entry: LogEntry, shared: readonly LogEntry[]): LogFailure | undefined {
-    return runWithRoom(() => this.#followEntry(entry, shared));
-  }
-
-  #followEntry(entry: LogEntry, shared: readonly LogEntry[]): LogFailure | undefined {
     const { follower } = this;
     const { decoder } = this.#check;
     const { start, does } = entry.event;

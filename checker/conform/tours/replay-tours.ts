@@ -5,6 +5,7 @@ import type { AnySpec } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { realClock } from "../../platform/runtime.ts";
+import { giveRoomForSteps } from "../../trace/trace-room.ts";
 import { type CoverageGaps, getAllFields, summarizeFields } from "../coverage-gaps.ts";
 import type { Difference, NamedStep, ObservedFields } from "../divergence.ts";
 import { FieldTally } from "../field-tally.ts";
@@ -98,7 +99,7 @@ export class TourReplay {
 
   constructor(tours: Tours<AnySpec>, driver: { readonly actions: object }) {
     this.tours = tours;
-    this.model = buildModel(tours.instance, []);
+    this.model = buildModel(giveRoomForSteps(tours.instance, undefined), []);
     this.driver = new DriverCalls(this.model, driver);
   }
 

@@ -14,6 +14,7 @@ import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
+import { giveRoomForSteps } from "../../trace/trace-room.ts";
 
 /** A test: an initial state, and the edges from there. */
 export interface TourPlan {
@@ -135,7 +136,7 @@ export interface StateGraph {
 
 /** @throws SpecError if the instance has more than `maxStates` states. */
 export const buildStateGraph = (instance: Instance<AnySpec>, maxStates: number): StateGraph => {
-  const model = buildModel(instance, []);
+  const model = buildModel(giveRoomForSteps(instance, undefined), []);
   const system = createTransitionSystem(model);
   const evaluator = new PropertyEvaluator(model);
   const reached = new VisitedStates<PlainState>();

@@ -2,10 +2,12 @@
 // the successors of the frontier, and merge jobs remove duplicates and states that are known.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { findOverflow } from "../../model/schema/bounds.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CheckOptions } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchCoverage, SearchSummary } from "../../search/search.ts";
+import { explainError } from "../compiled/search/failure.ts";
 import { decode } from "../compiled/state/encoding/decode.ts";
 import { DepthIndex } from "./depth-index.ts";
 import { type Expander, listConditions } from "./expander.ts";
@@ -123,7 +125,10 @@ export class ClusterSearch implements SearchSummary {
     this.findings.sort((one, other) => one.depth - other.depth);
     if (report.failure === undefined) return;
     this.failure = await this.#readTrace(report.failure);
-    throw new SpecError(report.failure.message);
+    // A worker sends only the message, and a check needs to know if a network has overflowed.
+    const { model } = this.#expander.stepper;
+    const cause = explainError(undefined, model, model.spec.name, this.failure.run().at(-1)!, true);
+    throw new SpecError(report.failure.message, findOverflow(cause) && { cause });
   }
 
   /** Reads a trace from the store by following parent ids back through the depths. */

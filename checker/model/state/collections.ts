@@ -1,5 +1,6 @@
 // Sets in a plain state, and the base class that they share with networks (networks.ts). A
 // collection keeps its members in an immutable sorted array, which each write replaces.
+
 import { COLLECTION_KIND, type CollectionKind, equal } from "../../../specs/language/equal.ts";
 import { count, every, filter, some } from "../../../specs/language/quantify.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -17,10 +18,12 @@ import {
   areLimitsLifted,
   BoundError,
   createDomainError,
+  NetworkOverflow,
 } from "../schema/bounds.ts";
 import { formatValue } from "../schema/format.ts";
 import {
   getMessageSchema,
+  hasRoom,
   type NetworkSchema,
   type Schema,
   type SetSchema,
@@ -86,11 +89,19 @@ export class CollectionType {
   }
 
   /** Throws because there is no room for the value, unless limits are lifted. */
-  rejectOverflow(value: unknown, capacity: string, advice = OVERFLOW_ADVICE): void {
+  rejectOverflow(
+    value: unknown,
+    capacity: string,
+    advice = OVERFLOW_ADVICE,
+    isPilingUp = false,
+  ): void {
     if (admitOverflow()) return;
-    throw new BoundError(
-      `${this.name} is full: ${formatValue(this.of, value)} would be one more than ${capacity}. ${advice}`,
-    );
+    const { name, schema } = this;
+    const message = `${name} is full: ${formatValue(this.of, value)} would be one more than ${capacity}. ${advice}`;
+    if (!hasRoom(schema)) throw new BoundError(message);
+    const isPermanent = schema.discipline === "sent";
+    const overflow = { network: name, capacity: schema.atMost!, isPilingUp, isPermanent };
+    throw new NetworkOverflow(message, overflow);
   }
 }
 

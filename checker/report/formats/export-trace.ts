@@ -1,9 +1,11 @@
 // Exports a trace for other tools (`--format`). Each format has its own file in this folder, except
 // JSON, which is the trace with its events added.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
+import { restoreRoom } from "../../trace/trace-room.ts";
 import { findProcesses, getVariableShapes } from "../state-shape.ts";
 import { type StepEvent, type TracedMessage, TraceEvents } from "../trace-events.ts";
 import { formatDot } from "./dot.ts";
@@ -35,7 +37,11 @@ export const exportTrace = (
   instance: Instance<AnySpec>,
 ): string => {
   const model = () =>
-    buildModel(instance, trace.property === undefined ? undefined : [trace.property], false);
+    buildModel(
+      restoreRoom(instance, trace),
+      trace.property === undefined ? undefined : [trace.property],
+      false,
+    );
   switch (format) {
     case "json":
       return `${JSON.stringify(annotateTrace(trace, model()), null, 1)}\n`;

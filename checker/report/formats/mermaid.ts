@@ -1,7 +1,9 @@
 // Exports a trace as a Mermaid sequence diagram, which GitHub and many editors render.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Trace } from "../../result.ts";
+import { restoreRoom } from "../../trace/trace-room.ts";
 import { formatConnectionStep } from "../connection-text.ts";
 import { formatDerivedValues } from "../shown-state.ts";
 import { findProcesses, getVariableShapes } from "../state-shape.ts";
@@ -18,7 +20,7 @@ export const MAX_MERMAID_LENGTH = 50_000;
 /** A message is drawn at the step that receives or loses it, or else at the step that sends it. */
 export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>): string => {
   const model = buildModel(
-    instance,
+    restoreRoom(instance, trace),
     trace.property === undefined ? undefined : [trace.property],
     false,
   );

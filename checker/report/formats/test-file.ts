@@ -47,6 +47,9 @@ export const formatTestFile = (
     ...(why?.forced?.length ? [`    forced: ${formatLiteral(why.forced)},`] : []),
     ...(isUnfinishable(trace) ? ["    cannotFinish: true,"] : []),
     ...(trace.beyondCounters ? ["    beyondCounters: true,"] : []),
+    ...(trace.room && (trace.room.whenFull === "lose" || trace.why?.waiting)
+      ? [`    room: ${formatLiteral({ ...trace.room })},`]
+      : []),
     "  });",
     "});",
     "",

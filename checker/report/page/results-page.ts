@@ -1,8 +1,10 @@
 // The page for results without a counterexample: the properties that were checked, the coverage of
 // the spec, and the state graph of small instances.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { applyRoom } from "../../model/definition/network-room.ts";
 import type { Result } from "../../result.ts";
 import { createDefinitionFinder } from "../../source/definitions.ts";
 import { buildAssumptionRows, buildSkippedRows, hasSiblingIn } from "../caveat-text.ts";
@@ -25,7 +27,7 @@ export const renderResultsPage = (checked: readonly CheckedInstance[], cwd: stri
   let graphs = 0;
   const instances = checked.map(({ instance }) => instance);
   const results = checked.map(({ result, instance }) => {
-    const model = buildModel(instance, undefined, false);
+    const model = buildModel(applyRoom(instance, result.room), undefined, false);
     const isSmall =
       result.states <= MAX_GRAPH_STATES && result.verdict !== "error" && graphs < MAX_GRAPHS;
     const graph = isSmall ? buildStateGraph(model, MAX_GRAPH_STATES) : undefined;

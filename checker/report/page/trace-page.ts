@@ -1,8 +1,10 @@
 // The page of a trace: the verdict, a space-time diagram of the steps, and the details of each
 // step.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Trace } from "../../result.ts";
+import { restoreRoom } from "../../trace/trace-room.ts";
 import { renderDocument } from "./document.ts";
 import { buildTraceData, type PageSources } from "./trace-data.ts";
 
@@ -14,7 +16,7 @@ export const renderTracePage = (
   hidden: readonly string[] = [],
 ): string => {
   const model = buildModel(
-    instance,
+    restoreRoom(instance, trace),
     trace.property === undefined ? undefined : [trace.property],
     false,
   );

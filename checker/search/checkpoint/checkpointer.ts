@@ -1,10 +1,12 @@
 // Saves a running search to disk at intervals, and resumes a search from an earlier checkpoint.
 // This file decides when to save, and resume-decision.ts whether to resume. checkpoint-folder.ts
 // has the file format.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { digestSpec, type SpecDigest } from "../../loader/digest/spec-digest.ts";
 import { readVersion } from "../../loader/version.ts";
 import { getRelativeTime, type Model } from "../../model/definition/model.ts";
+import { getRoom } from "../../model/definition/network-room.ts";
 import { realClock } from "../../platform/runtime.ts";
 import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
@@ -53,9 +55,10 @@ export class Checkpointer {
     this.#search = search;
     this.#spec = digestSpec(model);
     this.#mayHaveAddedProperties = auditFailure !== undefined;
-    // A check with instants makes several searches. Each has a folder, so each resumes where it ended.
-    const memory = getRelativeTime(model.instance)?.memory;
-    const name = memory === undefined ? target : `${target} ${JSON.stringify(memory)}`;
+    // A check with instants, or with a network that outgrows its size, makes several searches. Each has a
+    // folder, so each resumes where it ended.
+    const variants = [getRelativeTime(model.instance)?.memory, getRoom(model.instance)];
+    const name = [target, ...variants.flatMap((one) => (one ? JSON.stringify(one) : []))].join(" ");
     this.#folder = new CheckpointFolder(folder, name);
     try {
       const checkpoint = this.#folder.read();

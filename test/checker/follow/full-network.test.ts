@@ -48,6 +48,6 @@ test("a run that receives what a real mailbox has dropped is inconclusive, and n
   const options = { isOrdered: false, assumeRoom: false };
   const { verdict, text } = run(options, [1, 1, 2], [2]);
   expect(verdict).toBe("inconclusive");
-  expect(text).toContain("write assumeRoom: true in place of whenFull");
+  expect(text).toContain("If the real one has room, remove whenFull");
   expect(run(options, [1, 1], [2]).verdict).toBe("diverges");
 });

@@ -1,4 +1,4 @@
-// A simulation needs no `atMost` for a network with more than 512 possible messages.
+// A network with more than 512 possible messages needs no `atMost`.
 import { expect, test } from "vitest";
 import { replayExactly } from "../../../checker/check/replay.ts";
 import { check, simulate } from "../../../checker/index.ts";
@@ -70,16 +70,15 @@ test("a violation beyond the first capacity replays on the instance as it was de
   expect(replayExactly(violations[0], target).confirmed).toBe(true);
 });
 
-test("a declared capacity does not grow", async () => {
-  const { message } = await simulate(instance(sender, { atMost: 128 }), {
+test("a declared capacity grows too", async () => {
+  const result = await simulate(instance(sender, { atMost: 128 }), {
     ...OPTIONS,
     properties: ["small"],
   });
-  expect(message).toContain("one more than its 128 messages");
+  expect(result, result.message).toMatchObject({ verdict: "incomplete", runs: 2 });
 });
 
-test("a search still asks for a capacity", async () => {
-  expect((await check(instance(sender, {}))).message).toContain(
-    "sender.state.net: the network has 601 possible messages, more than 512.",
-  );
+test("a search needs no capacity either", async () => {
+  const result = await check(instance(sender, { wrong: 60 }));
+  expect(result, result.message).toMatchObject({ verdict: "violated", room: { size: 64 } });
 });

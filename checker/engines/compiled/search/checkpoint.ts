@@ -6,8 +6,11 @@
 //
 // Checkpoints on disk contain the fields of `Savepoint` and `SavedProgress`, the order of
 // `SAVED_COUNTERS` and the part names in `hashModelParts`. Do not change any of them.
+
 import type { Model } from "../../../model/definition/model.ts";
+import { findOverflow } from "../../../model/schema/bounds.ts";
 import type { Checkpoint, Search } from "../../../search/search.ts";
+import { OutdatedCheckpointError } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { CURRENT } from "../state/encoding/words.ts";
@@ -312,7 +315,9 @@ export const reproducesFirstStates = (
         search.continueAfterViolation();
       else if (status !== "more") break;
     }
-  } catch {
+  } catch (error) {
+    // The stored search may have been saved just before this overflow, after which the check goes on.
+    if (findOverflow(error)) throw new OutdatedCheckpointError("a network needs more room");
     return false;
   }
   const fresh = search.checkpoint?.();

@@ -32,12 +32,12 @@ test("a pass says what it covers, what its states are, and what was not checked"
   expect(result.skipped?.map(({ check }) => check)).toContain("coverage");
 });
 
-test("a proof that needed real steps covers only the network's real bounds", async () => {
+test("a proof that needed real steps covers any size, if they have met no limit", async () => {
   const isPast = (s: Untyped) => s.network.every((m: Untyped) => m.n <= s.sent);
   const result = await check(buildRequests({ parts: () => ({ invariants: { isPast } }) }), MERGED);
   expect(result.verdict).toBe("verified");
-  expect(formatVerbose(result)).toContain("every run within the bounds and the network's atMost");
-  expect(resultText(result)).toMatch(/up to +.*atMost/);
+  expect(formatVerbose(result)).toContain("with any number of messages in flight");
+  expect(resultText(result)).not.toContain("atMost");
 });
 
 const wasSent = (s: Untyped) => s.sent > 0 || s.network.every((m: Untyped) => m.n === 0);

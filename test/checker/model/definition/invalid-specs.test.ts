@@ -120,10 +120,9 @@ describe("buildModel rejects an invalid spec, and says where and why", () => {
       message:
         "sample.state.x: atMost of the network: expected a whole number of at least 1, got 0.5.",
     },
-    "queues without a bound": {
-      parts: withVariable(ordered({ between: P, messages: { A: {} } } as Untyped), []),
-      message:
-        "sample.state.x: atMost of the network: expected a whole number of at least 1, got undefined.",
+    "queues that can be full, but have no size": {
+      parts: withVariable(ordered({ between: P, messages: { A: {} }, whenFull: "error" }), []),
+      message: "sample.state.x: whenFull needs a size, such as atMost: 4.",
     },
     "a map of networks in a list": {
       parts: withVariable(listOf(mapOf(P, sentMessages({ A: {} })) as Untyped, { atMost: 1 }), []),

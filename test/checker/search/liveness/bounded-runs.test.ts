@@ -152,7 +152,7 @@ describe("retries that pile up until a bound on the network cuts them off", () =
     /** The broken server never listens again after a crash. */
     readonly isBroken: boolean;
     readonly isLossy?: boolean;
-    readonly edit?: "assumeRoom" | "has";
+    readonly edit?: "none" | "has";
   }
   const ASK = { type: "Ask", from: "client", to: "server" } as const;
 
@@ -161,7 +161,6 @@ describe("retries that pile up until a bound on the network cuts them off", () =
       between: oneOf("client", "server"),
       messages: { Ask: {} },
       atMost: 3,
-      ...(edit === "assumeRoom" && { assumeRoom: true }),
     });
     return spec({
       name: "service",
@@ -207,7 +206,7 @@ describe("retries that pile up until a bound on the network cuts them off", () =
   );
 
   describe.for([
-    [true, "assumeRoom", "remove that bound, and give network assumeRoom: true"],
+    [true, "none", "It fills network, so remove that bound"],
     [false, "has", "if (!s.network.has(m)) before each send"],
   ] as const)("on a network with isLossy: %s", ([isLossy, edit, advice]) => {
     test("fail a matcher, which says what to write", async () => {
