@@ -14,6 +14,16 @@ import {
 } from "./evidence.ts";
 import { fillOpenProperties, restrictToSafety } from "./property-results.ts";
 
+export const namePremiseWitness = (invariant: string): string => `the premise of ${invariant}`;
+
+/** This engine keeps no coverage, so it looks for the premise of each `implies` as for a witness. */
+export const addPremiseWitnesses = (model: Model): Model => {
+  const premises = model.invariants.flatMap(({ name, premise }) =>
+    premise ? [{ name: namePremiseWitness(name), holds: premise }] : [],
+  );
+  return { ...model, witnesses: [...model.witnesses, ...premises] };
+};
+
 /** `tooWide` is the error with which the search has given up, if it has. */
 export const collectSymbolicEvidence = (
   model: Model,

@@ -109,6 +109,9 @@ export const formatCase = ({ name, choice }: LivenessProperty): string =>
     ? name
     : `${name}(${choice.map(({ domain, value }) => formatValue(domain, value)).join(", ")})`;
 
+/** Starts the note of a search that cannot tell whether the trigger of a `leadsTo` holds. */
+export const UNKNOWN_PREMISE = "whether the premise of";
+
 /** Names some cases. If they are all those of a property, its name stands for them. */
 export const formatCases = ({ liveness }: Model, selected: readonly LivenessProperty[]): string[] =>
   distinctNames(selected).flatMap((name) => {

@@ -79,6 +79,10 @@ test("a long list of properties is counted, but names the one that has checked n
       (s: Untyped) => s.tries > 3,
       () => false,
     ),
+    isBounded: implies(
+      (s: Untyped) => s.isStored,
+      (s: Untyped) => s.tries <= 3,
+    ),
   };
   const [holds] = listRows(await checkUpload({ invariants }));
   expect(holds).toMatch(/^ {2}holds {2}isEmpty \(premise never held\), .*, \d+ more, no deadlock$/);

@@ -74,7 +74,8 @@ describe("a proof has the notes of the exact search", () => {
     ],
   ])("both say: %s", async ([note, design]) => {
     const [exact, merged] = [await check(buildDesign(design)), await checkMerged(design)];
-    expect(merged.verdict).toBe("verified");
+    const verdict = note === "premise never held" ? "unwitnessed" : "verified";
+    expect([exact.verdict, merged.verdict]).toEqual([verdict, verdict]);
     expect(merged.assumptions).toEqual(exact.assumptions);
     for (const result of [exact, merged]) expect(formatVerbose(result)).toContain(note);
   });

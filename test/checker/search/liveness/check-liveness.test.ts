@@ -201,7 +201,7 @@ describe("leadsTo", () => {
     async (engine) => {
       const { verdict, strength } = await check(startingFrom("off"), { engine });
       expect({ verdict, never: strength?.premisesNeverHeld }).toEqual({
-        verdict: "verified",
+        verdict: "unwitnessed",
         never: ["repaired"],
       });
       expect(

@@ -139,10 +139,12 @@ test("verdicts agree with a plain fixpoint, with finite faults and on partial gr
       return result;
     };
 
-    const verdict = isViolated(table, order) ? "violated" : "verified";
+    const isVacuous = table.kind === "leadsTo" && !order.some((state) => table.premise[state]);
+    const pass = isVacuous ? "unwitnessed" : "verified";
+    const verdict = isViolated(table, order) ? "violated" : pass;
     const whole = await run({}, { verdict, states: order.length });
     const early = await run({ [FIRST_CHECK_OPTION]: 1 }, { verdict, states: predictStop(table) });
-    if (verdict === "verified") {
+    if (verdict !== "violated") {
       expect([early.generated, early.assumptions], `seed ${seed}`).toEqual([
         whole.generated,
         whole.assumptions,

@@ -91,7 +91,11 @@ describe.each(["compiled", "reference"] as const)("forEach with the %s engine", 
 
 test("when(false) leaves out a forEach property", async () => {
   const without = instance(bell, { rings: "first", when: false });
-  expect(await check(without)).toMatchObject({ verdict: "verified", properties: { unasked: {} } });
+  // The only property that is left has a premise that never holds.
+  expect(await check(without)).toMatchObject({
+    verdict: "unwitnessed",
+    properties: { unasked: {} },
+  });
   expect((await check(without, { properties: ["served"] })).message).toContain(
     'the property "served" is left out',
   );
