@@ -44,14 +44,10 @@ const listTheoremRows = (theorem: Theorem): Row[] => {
 const listVacuityRows = (check: Result): Row[] => {
   const instance = getCheckedInstance(check);
   if (check.verdict !== "verified" || (instance && isBuiltInProof(instance))) return [];
-  const { target, properties, strength } = check;
-  const unreached = Object.keys(properties).filter(
-    (name) => properties[name].verdict === "unwitnessed",
-  );
+  const { target, strength } = check;
   const describe = (names: readonly string[] = []) =>
     names.length > 0 ? `${names.join(", ")} (in ${target})` : "";
   return [
-    ["never reached", describe(unreached)],
     ["never taken", describe(strength?.actionsNeverTaken)],
     ["premise never held", describe(strength?.premisesNeverHeld)],
   ];
@@ -84,7 +80,7 @@ const describeRuns = ({ simulated = [] }: ProofResult): string => {
 };
 
 const describeCheck = ({ target, states, verdict }: Result): string =>
-  `${target} (${verdict === "verified" ? "" : "only "}${states.toLocaleString("en")} states)`;
+  `${target} (${verdict === "verified" || verdict === "unwitnessed" ? "" : "only "}${states.toLocaleString("en")} states)`;
 
 const formatStep = ({ step, checks }: ProofResult): string[] => {
   if (step === undefined) return [];

@@ -37,14 +37,19 @@ const booking = ({ seats, isCareless }: { seats: number; isCareless?: boolean })
     witnesses: { booked: (s) => s.rows.length > 0, wasCancelled: (s) => s.cancelled !== null },
   });
 };
-const two = instance(booking, { seats: 2 });
+const two = instance(booking, { seats: 2 }, { outOfReach: ["wasCancelled"] });
 
 test("a proof shows its notes, and the gaps of its own check", async () => {
   const text = proofText(await prove(two, { notes: ["Payment is left out."] }));
   expect(text).toMatch(/note +Payment is left out\./);
-  expect(text).toMatch(/never reached +wasCancelled \(in booking\/2\)/);
   expect(text).toMatch(/never taken +cancel /);
   expect(text).toMatch(/\nproved booking\/2/);
+});
+
+test("an instance that misses a witness is not proved", async () => {
+  const text = proofText(await prove(instance(booking, { seats: 2 })));
+  expect(text).toContain("no state of booking/2 satisfies the witness wasCancelled");
+  expect(text).toMatch(/\nunproved booking\/2/);
 });
 
 test("an invariant that holds only because equal rows are one object is not proved", async () => {
