@@ -1,8 +1,10 @@
 // Words the advice about fairness for a violated liveness property, for the terminal and the page.
+
 import type { AnySpec } from "../../specs/language/index.ts";
 import { isGeneratedFairness, isPartEffect, SELF } from "../../specs/language/process-metadata.ts";
 import { getHelperCall } from "../../specs/language/property.ts";
 import { getActionRole } from "../../specs/language/role.ts";
+import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
 import type { Schema, Untyped } from "../model/schema/schema.ts";
@@ -40,7 +42,7 @@ export const describeFairnessAdvice = (
         (why.retries?.flatMap((retry) => describeRetry(retry, spec)) ?? [
           describeNeededFaults(why),
           ...describeEnabledRequests(why),
-          ...(starvation ?? [describeAwaitedSteps(why), ...describeAssumptions(why, spec)]),
+          ...(starvation ?? [describeAwaitedSteps(why, spec), ...describeAssumptions(why, spec)]),
           describeHeldOffTimeouts(why, spec, property),
           why.exploredRunsOnly && UNFINISHED_SEARCH,
         ]);
@@ -186,11 +188,18 @@ const describeEndingLoad = ({ finitelyOften }: ViolationExplanation): FairnessAd
     `the design makes progress only if the environment stops taking ${finitelyOften.mayBeLoad.join(" and ")}. If that is ordinary load and no fault, the bug is starvation, and the lines below would hide it`,
   );
 
-const describeAwaitedSteps = ({ forced }: ViolationExplanation): FairnessAdvice | undefined =>
-  forced &&
-  createRemark(
-    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it`,
+const describeAwaitedSteps = (
+  { forced }: ViolationExplanation,
+  spec: AnySpec | undefined,
+): FairnessAdvice | undefined => {
+  if (forced === undefined) return undefined;
+  const isGuardedClock = (name: string) => spec?.actions[name]?.clock && spec.actions[name].guard;
+  const clock = hasAbsoluteClock(spec) ? forced.find(isGuardedClock) : undefined;
+  const slack = clock ? `, or the guard of ${clock} lets them take that long` : "";
+  return createRemark(
+    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it${slack}`,
   );
+};
 
 /** No heartbeat resets a plain timeout, so a correct failure detector never settles. */
 const describeHeldOffTimeouts = (

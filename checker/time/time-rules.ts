@@ -1,6 +1,7 @@
 // The rules that a spec with instants must follow, apart from those for its expressions.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { hasAbsoluteClock, hasInstants } from "../../specs/language/types/instant.ts";
+import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
+import { receivesInstants } from "../model/definition/clock-guards.ts";
 import { countsIdleSteps } from "../model/definition/fairness.ts";
 import { hasLiveness, type Model, type ModelAction } from "../model/definition/model.ts";
 
@@ -20,16 +21,11 @@ export const validateUseOfTime = (model: Model): void => {
 const hasFairRuns = (model: Model): boolean =>
   hasLiveness({ ...model, liveness: model.liveness.filter((one) => !one.isReachability) });
 
-const receivesInstants = ({ source }: ModelAction["parameters"][number]): boolean =>
-  source.kind === "drawn" &&
-  (source.tags ?? Object.keys(source.network.shapes)).some((tag) =>
-    hasInstants({ fields: source.network.shapes[tag] }),
-  );
-
 /**
  * A tick renames the messages that hold instants. So a series of them can look like one that stays
  * deliverable, and fairness for each message would assume too much. That does no harm if ticks
- * eventually wait for the action anyway.
+ * eventually wait for the action anyway. Where their guard bounds its delay, the search for loops
+ * leaves that fairness out (search/liveness/bounded-delays.ts).
  */
 const validateFairness = ({ spec, actions, fairness, earlyActions }: Model): void => {
   const isEarly = (index: number) => earlyActions.includes(index);

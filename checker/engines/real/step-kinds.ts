@@ -1,8 +1,10 @@
 // Says what each step is to a run without faults, from the same fairness that the exact search uses.
+import { isGuardedClock } from "../../model/definition/clock-guards.ts";
 import type { Arguments, Model } from "../../model/definition/model.ts";
 import { markAwaitableLabels } from "../../search/liveness/finite-steps.ts";
 import { StepLabels } from "../../search/liveness/labels.ts";
 import { toBit, unite } from "./bit-sets.ts";
+import { hasHastyClock } from "./hasty-clocks.ts";
 
 /** A fault stops for good, a timeout repeats only while the other steps wait, and an ordinary step at any time. */
 export type StepType = "ordinary" | "timeout" | "fault";
@@ -12,7 +14,7 @@ export interface StepKind {
   readonly label: number;
   readonly action: number;
   readonly type: StepType;
-  /** Strong fairness can force a timeout outside a wait. The `type` of every timeout is then "ordinary". */
+  /** Strong fairness or a guarded tick can bring a timeout outside a wait. The `type` of every timeout is then "ordinary". */
   readonly isDeclaredTimeout: boolean;
   /** The set of fairness constraints that it falls under. Without any, it may come forever or never. */
   readonly constraints: bigint;
@@ -24,33 +26,40 @@ export interface StepKind {
   readonly isRequest: boolean;
 }
 
-const selectType = (isFinite: boolean, isTimeout: boolean, hasStrongTimeout: boolean): StepType => {
-  if (isTimeout) return hasStrongTimeout ? "ordinary" : "timeout";
+const selectType = (isFinite: boolean, isTimeout: boolean, mayFireEarly: boolean): StepType => {
+  if (isTimeout) return mayFireEarly ? "ordinary" : "timeout";
   return isFinite ? "fault" : "ordinary";
 };
 
 /** Returns the type of each label. Call it once all steps of a graph have their labels. */
-export const classifyLabels = (labels: StepLabels): StepType[] => {
+export const classifyLabels = (model: Model, labels: StepLabels): StepType[] => {
   const fairness = labels.fairness();
   const { kinds, constraintsOf, isFinite = [] } = fairness;
-  const hasStrongTimeout = constraintsOf.some(
-    (own, label) => isFinite[label] && own.some((one) => kinds[one] === "strong"),
-  );
+  const isForced = (own: readonly number[], label: number) =>
+    isFinite[label] &&
+    own.some((one) => kinds[one] === "strong") &&
+    !isGuardedClock(model.actions[labels.actionOf(label)]);
+  const mayFireEarly = constraintsOf.some(isForced) || hasHastyClock(model);
   return markAwaitableLabels(fairness).map((isTimeout, label) =>
-    selectType(isFinite[label], isTimeout, hasStrongTimeout),
+    selectType(isFinite[label], isTimeout, mayFireEarly),
   );
 };
 
-/** Returns the index of an action that is a timeout and strongly fair, if there is one. */
-export const findStrongTimeout = ({ fairness, finiteActions }: Model): number | undefined =>
+/** Returns the index of an action that is a timeout and strongly fair, but no guarded clock. */
+export const findStrongTimeout = ({
+  actions,
+  fairness,
+  finiteActions,
+}: Model): number | undefined =>
   fairness
-    .flatMap(({ kind, actions }) => (kind === "strong" ? actions : []))
-    .find(({ action }) => finiteActions.includes(action))?.action;
+    .flatMap((fair) => (fair.kind === "strong" ? fair.actions : []))
+    .find(({ action }) => finiteActions.includes(action) && !isGuardedClock(actions[action]))
+    ?.action;
 
 export class StepKinds {
   readonly labels: StepLabels;
   readonly #model: Model;
-  readonly #hasStrongTimeout: boolean;
+  readonly #mayFireEarly: boolean;
   readonly #byLabel: StepKind[] = [];
   /** The steps of a memoized action share the object of their arguments. */
   readonly #byArguments: readonly WeakMap<Arguments, StepKind>[];
@@ -58,7 +67,7 @@ export class StepKinds {
   constructor(model: Model, labels = new StepLabels(model)) {
     this.labels = labels;
     this.#model = model;
-    this.#hasStrongTimeout = findStrongTimeout(model) !== undefined;
+    this.#mayFireEarly = findStrongTimeout(model) !== undefined || hasHastyClock(model);
     this.#byArguments = model.actions.map(() => new WeakMap());
   }
 
@@ -80,7 +89,7 @@ export class StepKinds {
     return {
       label,
       action,
-      type: selectType(fairness.isFinite![0], isDeclaredTimeout, this.#hasStrongTimeout),
+      type: selectType(fairness.isFinite![0], isDeclaredTimeout, this.#mayFireEarly),
       isDeclaredTimeout,
       constraints: unite(own, toBit),
       strong: unite(own, (one) => (fairness.kinds[one] === "strong" ? toBit(one) : 0n)),

@@ -7,6 +7,7 @@ import type { Model } from "../../model/definition/model.ts";
 import { isChoice } from "../../model/definition/roles.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import { cutEdges, type LabelsByState, type StateGraph } from "../state-graph.ts";
+import { findSlack } from "./bounded-delays.ts";
 import { EnabledConstraints, type FairnessConstraints, type FairnessKind } from "./fairness.ts";
 import { LoopFinder } from "./finite-steps.ts";
 import type { DropFreeLassos } from "./full-networks.ts";
@@ -54,6 +55,7 @@ export class AssumptionChecker {
   /** If this is set, a loop counts only if it needs no full network. */
   readonly #dropFree: DropFreeLassos | undefined;
   readonly #known: Counterexample<PropertyCase>[] = [];
+  #actionsWithSlack: ReadonlySet<number> | undefined;
 
   constructor(
     model: Model,
@@ -83,6 +85,13 @@ export class AssumptionChecker {
   isChoice(action: number, position: number): boolean {
     const { spec, actions } = this.model;
     return isChoice(spec, actions[action], actions[action].parameters[position]);
+  }
+
+  /** Whether the guard of a tick says how long the action may take. */
+  hasSlack(action: number): boolean {
+    this.#actionsWithSlack ??=
+      findSlack(this.#graph, this.labels.fairness(this.#declared))?.actions ?? new Set();
+    return this.#actionsWithSlack.has(action);
   }
 
   /** Lists all the fairness that the spec would have with these entries. */

@@ -84,7 +84,8 @@ export const createEntry = (
   const declaredBy = declared?.actions[0].by ?? [];
   // Strong fairness would make a timeout happen although nobody waits for it.
   const isTimeout = roles[action] === "timeout" || model.earlyActions.includes(action);
-  const wanted = isTimeout ? "weak" : strength.kind;
+  // It would also make a slow step beat a timeout that is always too short.
+  const wanted = isTimeout || checker.hasSlack(action) ? "weak" : strength.kind;
   const kind = declared?.kind === "strong" ? "strong" : wanted;
   // `faultWhen` says which outcomes end. Forcing one of the others would hide an endless retry.
   const byChoice = strength.byChoice && model.actions[action].faultWhen === undefined;

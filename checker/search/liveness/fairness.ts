@@ -23,7 +23,19 @@ export interface FairnessConstraints {
   readonly isEarly?: readonly boolean[];
   /** The action of each label. It is needed only with `isEarly`. */
   readonly actionOf?: readonly number[];
+  /** Set if the guard of a tick may bound the delay of other steps (see bounded-delays.ts). */
+  readonly timing?: readonly LabelTiming[] | undefined;
 }
+
+/**
+ * - `tick`: it lets time pass.
+ * - `optional`: it may never happen, like a fault or a request.
+ * - `renamed`: it receives a message with instants, which is another message after each tick.
+ */
+export type LabelTiming = "tick" | "optional" | "renamed" | "plain";
+
+/** A set of constraints for each state. `sets[word][state]` has the bits of 32 constraints. */
+export type ConstraintsByState = readonly Int32Array[];
 
 const buildLabelBits = ({ kinds, constraintsOf }: FairnessConstraints): Int32Array[] => {
   const labelBits = Array.from(
@@ -47,13 +59,20 @@ export class EnabledConstraints {
   readonly labelBits: readonly Int32Array[];
   /** Like `labelBits`, for the constraints that a self-loop satisfies. Undefined if it has none. */
   readonly #idle: (LabelsByState & { readonly labelBits: readonly Int32Array[] }) | undefined;
-  /** Another thread can build a copy from these. */
+  /** Another thread can build a copy from these, unless some constraints are excused. */
   readonly inputs: readonly [LabelsByState & Pick<StateGraph, "selfLoops">, FairnessConstraints];
+  /** The constraints that do not count as enabled, although they have a step. */
+  readonly #excused: ConstraintsByState | undefined;
 
-  constructor(...inputs: EnabledConstraints["inputs"]) {
-    const [{ offsets, labels, selfLoops }, fairness] = inputs;
+  constructor(
+    graph: EnabledConstraints["inputs"][0],
+    fairness: FairnessConstraints,
+    excused?: ConstraintsByState,
+  ) {
+    const { offsets, labels, selfLoops } = graph;
     const { constraintsOf, countsIdle } = fairness;
-    this.inputs = inputs;
+    this.inputs = [graph, fairness];
+    this.#excused = excused;
     this.#offsets = offsets;
     this.#labels = labels;
     this.labelBits = buildLabelBits(fairness);
@@ -82,6 +101,11 @@ export class EnabledConstraints {
     return bits;
   }
 
+  /** Returns the constraints that force no step in this state, even if they have one. */
+  #getExemptWord(state: number, word: number): number {
+    return this.#getIdleWord(state, word) | (this.#excused?.[word][state] ?? 0);
+  }
+
   /** Returns the bits of 32 constraints, starting with number `32 * word`. */
   getWord(state: number, word: number): number {
     const labels = this.#labels;
@@ -89,7 +113,7 @@ export class EnabledConstraints {
     let bits = 0;
     for (let edge = this.#offsets[state], end = this.#offsets[state + 1]; edge < end; edge++)
       bits |= bitsOf[labels[edge]];
-    return bits & ~this.#getIdleWord(state, word);
+    return bits & ~this.#getExemptWord(state, word);
   }
 
   hasAny(state: number, except?: EnabledConstraints): boolean {
@@ -103,7 +127,7 @@ export class EnabledConstraints {
   }
 
   #hasSome(state: number, word: number, bits: number): boolean {
-    return this.#hasEdge(state, word, bits & ~this.#getIdleWord(state, word));
+    return this.#hasEdge(state, word, bits & ~this.#getExemptWord(state, word));
   }
 
   #hasEdge(state: number, word: number, bits: number): boolean {

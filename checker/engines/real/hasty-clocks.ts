@@ -1,0 +1,86 @@
+// Says whether a guarded tick can come while other steps are still on their way.
+//
+// The proofs with merged messages and beyond a bound let a timeout fire only in a wait. A guarded
+// tick has two exceptions to that: a step may have slack (search/liveness/bounded-delays.ts), and a
+// loop may keep disabling the tick, so that its strong fairness forces it. With either, those proofs
+// must let every timeout come at any time, and then prove much less. A guard that only keeps a
+// heartbeat on time has neither, so this file looks for them in the real states within the bounds.
+import { ignoreSpecErrors } from "../../model/call-spec.ts";
+import { hasBoundedDelays, isGuardedClock } from "../../model/definition/clock-guards.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { findBound } from "../../model/semantics/overflow.ts";
+import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { findSlack } from "../../search/liveness/bounded-delays.ts";
+import { findFairComponents } from "../../search/liveness/fair-components.ts";
+import { EnabledConstraints } from "../../search/liveness/fairness.ts";
+import { StepLabels } from "../../search/liveness/labels.ts";
+import { GraphBuilder, listStates, type StateGraph } from "../../search/state-graph.ts";
+
+/** The states are searched with the slow reference semantics. */
+const MAX_STATES = 5_000;
+
+/** The copies of a model that the searches make share its actions. */
+const knownByActions = new WeakMap<Model["actions"], boolean>();
+
+export const hasHastyClock = (model: Model): boolean => {
+  const { actions, finiteActions } = model;
+  if (!finiteActions.some((action) => isGuardedClock(actions[action]))) return false;
+  if (!knownByActions.has(actions))
+    knownByActions.set(actions, ignoreSpecErrors(() => searchForHaste(model)) ?? true);
+  return knownByActions.get(actions)!;
+};
+
+const searchForHaste = (model: Model): boolean => {
+  const labels = new StepLabels(model);
+  const { graph, isComplete } = buildGraph(model, labels);
+  // Slack that was overlooked would hide a timeout that is too short.
+  if (!isComplete && hasBoundedDelays(model)) return true;
+  const slack = findSlack(graph, labels.fairness());
+  return (slack?.actions.size ?? 0) > 0 || keepsDisablingTick(model, graph, labels);
+};
+
+/** It leaves out the steps that a bound cuts off, since they would hide slack. */
+const buildGraph = (model: Model, labels: StepLabels) => {
+  const { initial, successors, key } = createTransitionSystem(model);
+  const states: PlainState[] = [];
+  const numbers = new Map<string, number>();
+  const add = (state: PlainState): number => {
+    const text = key(state);
+    if (!numbers.has(text)) numbers.set(text, states.push(state) - 1);
+    return numbers.get(text)!;
+  };
+  const builder = new GraphBuilder(Array.from(initial(), add));
+  for (let from = 0; from < Math.min(states.length, MAX_STATES); from++) {
+    for (const { action: name, args, state } of successors(states[from])) {
+      if (findBound(model, states[from], state, { name, args })) continue;
+      const action = model.actions.findIndex((one) => one.name === name);
+      builder.addEdge(add(state), labels.intern(action, args));
+    }
+    builder.endState();
+  }
+  return { graph: builder.build(), isComplete: states.length <= MAX_STATES };
+};
+
+/** Whether a loop without ticks and faults enables a strongly fair tick only now and then. */
+const keepsDisablingTick = (model: Model, graph: StateGraph, labels: StepLabels): boolean => {
+  const { kinds, constraintsOf } = labels.fairness();
+  const isTick = labels.steps.map(
+    ({ action }, label) =>
+      isGuardedClock(model.actions[action]) &&
+      constraintsOf[label].some((one) => kinds[one] === "strong"),
+  );
+  const isCut = labels.steps.map(
+    ({ action, isFaulty }, label) =>
+      isTick[label] || isFaulty || model.actions[action].role === "fault",
+  );
+  const canTick = (state: number): boolean =>
+    graph.labels
+      .subarray(graph.offsets[state], graph.offsets[state + 1])
+      .some((one) => isTick[one]);
+  const none = { kinds: [], constraintsOf: constraintsOf.map(() => []) };
+  const enabled = new EnabledConstraints(graph, none);
+  return findFairComponents(graph, none, enabled, listStates(graph), { isCut }).some(
+    (loop) => loop.some(canTick) && !loop.every(canTick),
+  );
+};

@@ -1,0 +1,40 @@
+// Says what the guard of a clock means. It bounds how long other steps may take.
+import type { AnySpec } from "../../../specs/language/spec.ts";
+import { hasAbsoluteClock } from "../../../specs/language/types/instant.ts";
+import { listChildSchemas, type Untyped } from "../schema/schema.ts";
+import type { Model, ModelAction, Parameter } from "./model.ts";
+
+/** This also holds for the copy of such a spec that is searched, whose instants are relative. */
+export const hasClockOfInstants = (spec: AnySpec): boolean =>
+  hasAbsoluteClock(spec) || spec.state.now?.timeField !== undefined;
+
+/** A guard can stop a clock, and so can a parameter whose values depend on the state. */
+export const isGuardedClock = ({ clock, conditions, parameters }: ModelAction): boolean =>
+  clock === true &&
+  (conditions.length > 0 || parameters.some(({ source }) => source.kind !== "domain"));
+
+/**
+ * Whether this is a clock that need not wait for the steps whose delay its guard bounds. An author
+ * who writes "early tick" assumes that it waits for every step.
+ */
+const boundsDelay = (spec: AnySpec, action: ModelAction): boolean =>
+  spec.assumeProgress === true &&
+  hasClockOfInstants(spec) &&
+  isGuardedClock(action) &&
+  action.role === "timeout" &&
+  !spec.finitelyOften?.includes(`early ${action.name}`);
+
+export const hasBoundedDelays = ({ spec, actions }: Model): boolean =>
+  actions.some((action) => boundsDelay(spec, action));
+
+const holdsInstants = (type: Untyped): boolean =>
+  type.isInstant === true ||
+  type.timeField !== undefined ||
+  listChildSchemas(type).some(holdsInstants);
+
+/** Whether a parameter takes a message that may hold instants. */
+export const receivesInstants = ({ source }: Parameter): boolean =>
+  source.kind === "drawn" &&
+  (source.tags ?? Object.keys(source.network.shapes)).some((tag) =>
+    Object.values(source.network.shapes[tag]).some(holdsInstants),
+  );
