@@ -87,6 +87,19 @@ export const adviseOnRequests = ({ property }: Trace, spec: AnySpec | undefined)
       ];
 };
 
+/** A restart that could let time go on would otherwise make the verdict look wrong. */
+export const adviseOnRecoveries = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
+  if (property !== TIME_CAN_PASS || spec === undefined) return [];
+  const recoveries = Object.keys(spec.actions).filter(
+    (name) => spec.actions[name].when !== false && spec.actions[name].role === "recovery",
+  );
+  return recoveries.length === 0
+    ? []
+    : [
+        `time does not wait for ${formatList(recoveries)}, since an outage may last any time. Let the guard ignore a node that is down, or bound the outage itself, as in s.now < s.downSince + 2`,
+      ];
+};
+
 export const formatLoop = (trace: Trace, spec: AnySpec | undefined): string => {
   const { loop, steps } = trace;
   if (loop === steps.length - 1) return "the system stays in this state forever";

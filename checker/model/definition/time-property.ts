@@ -4,8 +4,8 @@
 import { infinitelyOften } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { hasAbsoluteClock } from "../../../specs/language/types/instant.ts";
 import type { Untyped } from "../schema/schema.ts";
+import { hasClockOfInstants, isGuardedClock } from "./clock-guards.ts";
 import type { Arguments, LivenessProperty, ModelAction } from "./model.ts";
 
 export const TIME_CAN_PASS = "timeCanPass";
@@ -18,18 +18,15 @@ export const buildTimeProperty = (
   if (!hasClockOfInstants(spec) || spec.properties.includes(TIME_CAN_PASS)) return undefined;
   const clocks = actions.filter(({ clock }) => clock);
   for (const clock of clocks) rejectMessages(spec, clock);
-  if (clocks.some(isAlwaysEnabled)) return undefined;
+  if (!clocks.every(isGuardedClock)) return undefined;
   const canTick = (s: Untyped): boolean => clocks.some((clock) => hasEnabledStep(clock, s, {}, 0));
   return {
     name: TIME_CAN_PASS,
     of: infinitelyOften(canTick),
     isReachability: true,
-    omitsRequests: true,
+    isAboutTime: true,
   };
 };
-
-const hasClockOfInstants = (spec: AnySpec): boolean =>
-  hasAbsoluteClock(spec) || spec.state.now?.timeField !== undefined;
 
 const rejectMessages = (spec: AnySpec, { name: clock, parameters }: ModelAction): void => {
   const message = parameters.find(({ source }) => source.kind === "drawn");
@@ -38,9 +35,6 @@ const rejectMessages = (spec: AnySpec, { name: clock, parameters }: ModelAction)
       `${spec.name}.${clock}: a clock cannot receive the message ${message.name}, because time would stop without one. Receive it in another action.`,
     );
 };
-
-const isAlwaysEnabled = ({ conditions, parameters }: ModelAction): boolean =>
-  conditions.length === 0 && parameters.every(({ source }) => source.kind === "domain");
 
 /** `args` has the first `count` arguments. This is given instants, so it runs as a copy, like a spec's function. */
 const hasEnabledStep = (

@@ -3,14 +3,22 @@
 import { getProgramChecks, type ProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../definition/model.ts";
 import type { PlainState } from "../state/plain-state.ts";
-import { getWaysToProperty } from "./reachability.ts";
+import { getWaysToTick, listWaysFrom, type WaysToGoal } from "./reachability.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 
 type Clock = ProgramChecks["clocks"][number];
 
-export const describeStoppedTime = ({ part, deadlines }: Clock, state: PlainState): string => {
+/** Returns the steps that may restart or cancel an overdue deadline of this clock. */
+export const getWaysToResume = (model: Model, { part, deadlines }: Clock): WaysToGoal =>
+  getWaysToTick(model, (state) => deadlines.findOverdue(state[part]) === undefined);
+
+export const describeStoppedTime = (model: Model, clock: Clock, state: PlainState): string => {
+  const { part, deadlines } = clock;
   const overdue = deadlines.findOverdue(state[part]);
-  return `time has stopped forever: the deadline ${overdue} of ${part} has fired, and no later step restarts or cancels it, so ${deadlines.findRunning(state[part])} can never fire. Cancel ${overdue} on every path, also when a process ends or crashes.`;
+  const outage = getWaysToResume(model, clock).recoveries
+    ? " Time does not wait for a recovery, unless the fault itself starts the deadline."
+    : "";
+  return `time has stopped forever: the deadline ${overdue} of ${part} has fired, and no later step restarts or cancels it, so ${deadlines.findRunning(state[part])} can never fire. Cancel ${overdue} on every path, also when a process ends or crashes.${outage}`;
 };
 
 /** Examines one state, to confirm what a search has reported. */
@@ -19,23 +27,19 @@ export const findProgramMistake = (model: Model, state: PlainState): string | un
   const reached = forbidden.find(({ holds }) => holds(state));
   if (reached !== undefined) return reached.message;
   const stopped = clocks.find((clock) => hasStoppedForever(model, clock, state));
-  return stopped && describeStoppedTime(stopped, state);
+  return stopped && describeStoppedTime(model, stopped, state);
 };
 
-const hasStoppedForever = (
-  model: Model,
-  { part, deadlines }: Clock,
-  start: PlainState,
-): boolean => {
+const hasStoppedForever = (model: Model, clock: Clock, start: PlainState): boolean => {
+  const { part, deadlines } = clock;
   if (deadlines.findRunning(start[part]) === undefined) return false;
-  const { successors, key } = createTransitionSystem({
-    ...model,
-    actions: getWaysToProperty(model).actions,
-  });
+  const ways = getWaysToResume(model, clock);
+  const { key } = createTransitionSystem(model);
   // A map's iterator also visits the entries that are added during the loop.
   const reached = new Map([[key(start), start]]);
   for (const state of reached.values()) {
     if (deadlines.findOverdue(state[part]) === undefined) return false;
+    const { successors } = createTransitionSystem({ ...model, actions: listWaysFrom(ways, state) });
     for (const step of successors(state)) reached.set(key(step.state), step.state);
   }
   return true;

@@ -1,11 +1,12 @@
 // Finds states from which a forgotten deadline keeps time from ever passing again.
 import type { LivenessProperty, Model } from "../../model/definition/model.ts";
-import { describeStoppedTime } from "../../model/semantics/program-mistakes.ts";
+import { describeStoppedTime, getWaysToResume } from "../../model/semantics/program-mistakes.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { ProgramMistake, Search } from "../search.ts";
-import { type LazyGraph, type StateGraph, toLazyGraph } from "../state-graph.ts";
+import type { LazyGraph, StateGraph } from "../state-graph.ts";
 import { markStatesThatReach } from "./backward-search.ts";
 import type { StepLabels } from "./labels.ts";
+import { selectWays } from "./stuck-states.ts";
 
 /** Yields its memory in bytes regularly. */
 export function* checkDeadlines(
@@ -14,17 +15,14 @@ export function* checkDeadlines(
   graph: StateGraph,
   labels: StepLabels,
 ): Generator<number, { readonly mistake?: ProgramMistake }> {
-  // A crash may cancel a deadline, but a fault need not happen.
-  const withoutFaults = toLazyGraph(
-    graph,
-    labels.steps.map(({ action }) => model.actions[action].role !== "fault"),
-  );
   for (const clock of model.clocks ?? []) {
     const [table] = search.evaluateLiveness([createTimeProperty(clock)]);
-    const stopped = yield* findStoppedState(withoutFaults, table);
+    // A crash may cancel a deadline, but a fault need not happen.
+    const ways = { ...getWaysToResume(model, clock), omitsFaultyOutcomes: false };
+    const stopped = yield* findStoppedState(selectWays(model, search, ways, graph, labels), table);
     if (stopped < 0) continue;
     const run = search.traceTo(stopped);
-    return { mistake: { message: describeStoppedTime(clock, run[run.length - 1]), run } };
+    return { mistake: { message: describeStoppedTime(model, clock, run[run.length - 1]), run } };
   }
   return {};
 }

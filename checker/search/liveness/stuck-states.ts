@@ -41,15 +41,32 @@ export type Reachability =
 /** Returns the graph of the steps that count as a way to the goal of `alwaysReachable`. */
 export const selectWays = (
   model: Model,
-  { actions, omitsFaultyOutcomes }: WaysToGoal,
+  search: Pick<Search, "stateAt">,
+  { actions, recoveries, omitsFaultyOutcomes }: WaysToGoal,
   graph: StateGraph,
   labels: StepLabels,
 ): LazyGraph => {
-  const isWay = labels.steps.map(
-    ({ action, isFaulty }) =>
-      actions.includes(model.actions[action]) && !(isFaulty && omitsFaultyOutcomes),
-  );
-  return toLazyGraph(graph, isWay);
+  const select = (selected: WaysToGoal["actions"]): LazyGraph => {
+    const isWay = labels.steps.map(
+      ({ action, isFaulty }) =>
+        selected.includes(model.actions[action]) && !(isFaulty && omitsFaultyOutcomes),
+    );
+    return toLazyGraph(graph, isWay);
+  };
+  const always = select(actions);
+  if (recoveries === undefined) return always;
+  const recovering = select(recoveries.actions);
+  const known = new Map<number, boolean>();
+  const isAwaitedIn = (state: number): boolean => {
+    if (!known.has(state)) known.set(state, recoveries.isAwaitedIn(search.stateAt(state)));
+    return known.get(state)!;
+  };
+  return {
+    states: graph.states,
+    hasStep: (state, isWanted) =>
+      always.hasStep(state, isWanted) ||
+      recovering.hasStep(state, (target) => isAwaitedIn(state) && isWanted(target)),
+  };
 };
 
 /** Decides one case of `alwaysReachable`. `met` is 1 where its goal holds. */
