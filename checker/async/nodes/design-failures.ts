@@ -98,7 +98,12 @@ const describeSplitWrites = (
   const [initial] = getInitialStates(design.model);
   const hasNewValue = listMismatches({ key: "", leaves: goal.changed }, initial).length > 0;
   if (interrupted === held && !hasNewValue) return undefined;
-  return `${held.node} crashed in the middle of a step, after ${interrupted.lastStoreCall}. If the step has a further write, the design lacks a crash between the two. Store both in one write, or split the design's action and check it again.\nIf it has none, ${held.node} does not load all that the design keeps.`;
+  // With two messages in one step, a write that nobody awaits looks like the second of two.
+  const earlySend =
+    interrupted.sentBeforeCrash > 0
+      ? "\nIt had sent a message already. If that rests on the write that was lost, the code is wrong. Await the write before you send."
+      : "";
+  return `${held.node} crashed in the middle of a step, after ${interrupted.lastStoreCall}. If the step has a further write, the design lacks a crash between the two. Store both in one write, or split the design's action and check it again.\nIf it has none, ${held.node} does not load all that the design keeps.${earlySend}`;
 };
 
 const describeLostState = ({ goal }: Mismatch, { held }: MismatchContext): string | undefined => {

@@ -61,7 +61,7 @@ const BUGS: Record<string, { readonly edits: readonly Edit[]; readonly cause: Re
   },
   "an acknowledgement empties the whole outbox": {
     edits: [["seq > message.seq", "false"]],
-    cause: /step +client\d receives Ack/,
+    cause: /step +client\d receives .*Ack/,
   },
   "the client gives up after a failed attempt": {
     edits: [
@@ -112,7 +112,8 @@ const BUGS: Record<string, { readonly edits: readonly Edit[]; readonly cause: Re
       ],
       ["this.#enqueue(() => this.#newest", "enqueue(() => this.#newest"],
     ],
-    cause: /step +server receives .*Post/,
+    // Two posts get the same key in the store, which shows at once or after a restart.
+    cause: /step +server receives .*Post|server restarts with another state/,
   },
 };
 
