@@ -55,12 +55,12 @@ export class GoalWalk {
   }
 
   /** A step that was not taken is cut off, so it still counts as enabled. */
-  buildFairGraph(isIncluded: (step: RealStep) => boolean = () => true): FairGraph {
+  buildFairGraph(isIncluded: (step: RealStep, state: number) => boolean = () => true): FairGraph {
     const { graph } = this;
     const builder = new GraphBuilder(graph.initials);
     for (let state = 0; state < graph.states; state++) {
       for (const step of graph.getSteps(state))
-        if (isIncluded(step))
+        if (isIncluded(step, state))
           builder.addEdge(this.#taken.has(step) ? step.target : CUT, step.kind.label);
       builder.endState();
     }

@@ -9,12 +9,13 @@
 // the clock again, time waits for the outage itself. If not, it was only waiting for the heartbeat.
 import { mayNeverHappen } from "../../../specs/language/role.ts";
 import { ignoreSpecErrors } from "../call-spec.ts";
-import type { Arguments, Model, ModelAction } from "../definition/model.ts";
+import type { Model, ModelAction } from "../definition/model.ts";
 import { runWithoutLimits } from "../schema/bounds.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
 import { editLeaf } from "./edit-leaf.ts";
+import { applyOrCut, CutStep } from "./overflow.ts";
 import { applyAction, isActionEnabled, listArguments } from "./step.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 
@@ -35,39 +36,41 @@ export const findAwaitedRecoveries = (
   const actions = model.actions.filter(({ role }) => role === "recovery");
   const hasFaults = model.actions.some(({ role, faultWhen }) => role === "fault" || faultWhen);
   if (actions.length === 0 || !hasFaults) return undefined;
-  const isAwaitedIn = (state: PlainState): boolean => {
-    const isEnabled = (action: ModelAction, args: Arguments) =>
-      isActionEnabled(model, action, state, args);
-    return tryActions(model, actions, state, isEnabled).some((recovered) =>
-      // No run need reach these states, so the spec may throw there.
-      ignoreSpecErrors(() => {
-        let edited = findNextTick(model, recovered, canTick);
-        if (edited === undefined) return false;
-        for (const leaf of listOutageMarks(model, state, recovered))
-          edited = editLeaf(model, edited, leaf, () => leaf.read(state));
-        return !canTick(edited);
+  const isAwaitedIn = (state: PlainState): boolean =>
+    actions.some((action) =>
+      listArguments(model, action, state).some((args) => {
+        if (!isActionEnabled(model, action, state, args)) return false;
+        const recovered = applyOrCut(model, action, state, args);
+        // The search takes the step, and so finds that it is at a bound.
+        if (recovered instanceof CutStep) return true;
+        // No run need reach the states that are tried, so the spec may throw there.
+        return ignoreSpecErrors(() => waitsForOutage(model, state, recovered, canTick));
       }),
     );
-  };
   return { actions, isAwaitedIn };
 };
 
-/** Returns the nearest state that enables a tick, without a fault on the way. */
-const findNextTick = (
+const waitsForOutage = (
   model: Model,
-  start: PlainState,
+  down: PlainState,
+  recovered: PlainState,
   canTick: (state: PlainState) => boolean,
-): PlainState | undefined => {
+): boolean => {
   const actions = model.actions.filter(({ role }) => !mayNeverHappen(role));
   const { successors, key } = createTransitionSystem({ ...model, actions });
   // A map's iterator also visits the entries that are added during the loop.
-  const reached = new Map([[key(start), start]]);
+  const reached = new Map([[key(recovered), recovered]]);
   for (const state of reached.values()) {
-    if (canTick(state)) return state;
-    if (reached.size > MAX_STATES_AFTER_RECOVERY) continue;
+    if (canTick(state)) {
+      const restore = (edited: PlainState, leaf: StateLeaf) =>
+        editLeaf(model, edited, leaf, () => leaf.read(down));
+      return !canTick(listOutageMarks(model, down, recovered).reduce(restore, state));
+    }
+    if (reached.size > MAX_STATES_AFTER_RECOVERY) return false;
     for (const step of successors(state)) reached.set(key(step.state), step.state);
   }
-  return undefined;
+  // The recovery leads to no tick, so it can only show the search that a bound is in the way.
+  return true;
 };
 
 /** Lists the leaves that a recovery has changed, and that a fault would change back. */
@@ -78,7 +81,7 @@ const listOutageMarks = (model: Model, down: PlainState, recovered: PlainState):
     (leaf) => leaf.schema.kind !== "network" && differs(leaf, down),
   );
   // The guards and the ranges of the faults are ignored, since they may only limit their number.
-  const [faults] = runWithoutLimits(() => tryActions(model, model.actions, recovered, isFault));
+  const [faults] = runWithoutLimits(() => forceFaults(model, recovered));
   const isDamaged = (leaf: StateLeaf): boolean =>
     faults.some(
       (broken) =>
@@ -91,21 +94,12 @@ const listOutageMarks = (model: Model, down: PlainState, recovered: PlainState):
   return marks.length > 0 ? marks : repaired;
 };
 
-const isFault = ({ role, faultWhen }: ModelAction, args: Arguments): boolean =>
-  role === "fault" || faultWhen?.(args) === true;
-
-/** Lists the results of the selected steps, except for those that throw. */
-const tryActions = (
-  model: Model,
-  actions: readonly ModelAction[],
-  state: PlainState,
-  isSelected: (action: ModelAction, args: Arguments) => boolean,
-): PlainState[] =>
-  actions.flatMap((action) =>
-    (ignoreSpecErrors(() => listArguments(model, action, state)) ?? []).flatMap(
-      (args) =>
-        ignoreSpecErrors(() =>
-          isSelected(action, args) ? [applyAction(model, action, state, args)] : [],
-        ) ?? [],
-    ),
-  );
+/** Lists the states after each fault, whatever its guard says, except where it throws. */
+const forceFaults = (model: Model, state: PlainState): PlainState[] =>
+  model.actions
+    .filter(({ role, faultWhen }) => role === "fault" || faultWhen)
+    .flatMap((action) =>
+      (ignoreSpecErrors(() => listArguments(model, action, state)) ?? [])
+        .filter((args) => action.role === "fault" || action.faultWhen!(args))
+        .flatMap((args) => ignoreSpecErrors(() => [applyAction(model, action, state, args)]) ?? []),
+    );

@@ -5,6 +5,7 @@ import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import {
   boolean,
+  counter,
   ids,
   instance,
   instant,
@@ -123,6 +124,32 @@ describe("the guard of a tick", () => {
     ["bounds the only outage", { allows: isShortOutage, onCrash: noteCrash, maxCrashes: 1 }],
   ])("lets time pass if it %s", async (_, design) => {
     const { verdict, message } = await checkQuickly(create(design));
+    expect(message ?? verdict).toBe("verified");
+  });
+
+  test("may bound an outage whose end raises a counter", async () => {
+    const isDown = (s: Untyped): boolean => s.downSince !== null;
+    const target = createTimedInstance({
+      state: { downSince: optional(instant), boots: counter(1) },
+      init: { downSince: null, boots: 0 },
+      canTick: (s: Untyped) => !isDown(s) || s.now < s.downSince + 1,
+      actions: {
+        crash: {
+          role: "fault",
+          guard: (s: Untyped) => !isDown(s),
+          effect: (s: Untyped) => noteCrash(s, s.now),
+        },
+        boot: {
+          role: "recovery",
+          guard: isDown,
+          effect: (s: Untyped) => {
+            s.downSince = null;
+            s.boots++;
+          },
+        },
+      },
+    });
+    const { verdict, message } = await checkQuickly(target, { engine: "auto" });
     expect(message ?? verdict).toBe("verified");
   });
 
