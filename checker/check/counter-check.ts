@@ -1,7 +1,8 @@
 // The last search of a spec with counters. The exhaustive one stops at their bounds, so it misses a design
 // that gives up after five tries if the counter is `counter(2)`. Random runs go on from there.
 import { withRaisedCounters } from "../../specs/language/types/raised-counters.ts";
-import type { Model } from "../model/definition/model.ts";
+import { getRelativeTime, type Model } from "../model/definition/model.ts";
+import { listNetworksWithRoom, listRoomBounds } from "../model/definition/network-room.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { listRisingCounters } from "../model/state/counters.ts";
 import type { CheckOptions } from "../result.ts";
@@ -58,6 +59,16 @@ export const checkRaisedCounters = async (
   };
   return addSideViolations(failed, [finding], "randomRuns");
 };
+
+/**
+ * Whether the size of a network may have stopped those runs. Higher counters send more messages than the
+ * search had to hold. The relative times of a spec with instants are tied to its types, so it keeps them.
+ */
+export const needsRunsWithRoom = ({ instance }: Model, { raisedCounters }: Evidence): boolean =>
+  raisedCounters !== undefined &&
+  (raisedCounters.cutRuns > 0 || listRoomBounds(instance).length > 0) &&
+  listNetworksWithRoom(instance).some(({ atMost, whenFull }) => atMost && !whenFull) &&
+  getRelativeTime(instance) === undefined;
 
 /** Other code runs between the slices, so the counters are raised only within each. */
 function* raiseCounters<T>(task: Generator<void, T>): Generator<void, T> {

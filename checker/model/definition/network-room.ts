@@ -23,12 +23,17 @@ import type { WithinBound } from "./model.ts";
 type AnyInstance = Instance<AnySpec>;
 
 interface SizedInstance extends AnyInstance {
+  readonly declared: AnyInstance;
   readonly room: NetworkRoom;
   readonly roomBounds: readonly WithinBound[];
 }
 
 /** For code that only uses plain states, in which unused room costs nothing. */
 export const AMPLE_ROOM: NetworkRoom = { size: MAX_CAPACITY, whenFull: "overflow" };
+
+/** Returns the declared instance of a copy that `applyRoom` has made, and any other instance as it is. */
+export const removeRoom = (instance: AnyInstance): AnyInstance =>
+  (instance as Partial<SizedInstance>).declared ?? instance;
 
 /** Returns the room of a copy that `applyRoom` has made, and undefined for any other instance. */
 export const getRoom = (instance: AnyInstance): NetworkRoom | undefined =>
@@ -75,7 +80,7 @@ export const applyRoom = (instance: AnyInstance, room: NetworkRoom | undefined):
     refines: refines && updateEach(refines, resizeRefinement),
   });
   if (spec === instance.spec) return instance;
-  return { ...instance, spec, room, roomBounds } as SizedInstance;
+  return { ...instance, spec, declared: instance, room, roomBounds } as SizedInstance;
 };
 
 const enlarge = (type: Schema, size: number): Schema => {

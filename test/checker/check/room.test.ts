@@ -10,6 +10,7 @@ import type { CheckOptions } from "../../../checker/result.ts";
 import { assertBreaks } from "../../../checker/testing/run-assertions.ts";
 import {
   boolean,
+  counter,
   duplicates,
   loses,
   oneOf,
@@ -119,6 +120,29 @@ describe("a network without a size", () => {
     await expectVerdict(instance(filling, {}), "violated");
   });
 
+  test("does not keep the runs beyond a counter from a bug that fills it", async () => {
+    const pinging = () => {
+      const network = unordered({ between: oneOf("a"), messages: { Ping: {} } });
+      return spec({
+        name: "pinging",
+        state: { tries: counter(2), network },
+        init: { tries: 0, network: [] },
+        actions: {
+          ping: {
+            role: "request",
+            effect: (s) => {
+              s.tries++;
+              s.network.send({ type: "Ping", from: "a", to: "a" });
+            },
+          },
+        },
+        invariants: { neverGivesUp: (s) => s.tries < 9 },
+        terminal: () => true,
+      });
+    };
+    await expectVerdict(instance(pinging, {}), "violated");
+  });
+
   test("takes every message of code that follows the spec", () => {
     const followed: Untyped = follow(deposit, {});
     for (let i = 0; i < 10; i++) followed.put();
@@ -132,7 +156,7 @@ describe("a network without a size", () => {
     const [trace] = (await expectVerdict(bug, "violated")).violations;
     for (const format of ["json", "mermaid", "itf", "tla"] as const)
       expect(exportTrace(format, trace, bug)).toContain("store");
-    expect((walk(bug).take("send") as Untyped).state.network.size).toBe(6);
+    expect((walk(bug) as Untyped).take("send").state.network.size).toBe(6);
     const retries = await simulate(instance(deposit, { hasGoal: true }), {
       seed: 1,
       runs: 50,
@@ -160,11 +184,10 @@ describe("a network with assumeRoom", () => {
     (engine) => expectVerdict(instance(upload, tooMany), "violated", { engine }),
   );
 
-  test("hides no copy of a retry from a spec that cannot be merged", () =>
-    expectVerdict(
-      instance(deposit, { limits: ASSUMED, appliesCopies: true, isUnmergeable: true }),
-      "violated",
-    ));
+  test("hides no copy of a retry from a spec that cannot be merged", async () => {
+    const design = { limits: ASSUMED, appliesCopies: true, isUnmergeable: true };
+    await expectVerdict(instance(deposit, design), "violated");
+  });
 
   test.each([{}, { liveness: true }])("hides no message from simulate with %o", async (options) => {
     const bug = instance(upload, { ...tooMany, isOrdered: true });
