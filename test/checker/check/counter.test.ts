@@ -5,11 +5,14 @@ import { formatResultJson } from "../../../checker/report/json-output.ts";
 import {
   boolean,
   counter,
+  eventually,
+  instance,
   listOf,
   mapOf,
   oneOf,
   optional,
   partialMapOf,
+  program,
   range,
   record,
   setOf,
@@ -168,6 +171,35 @@ describe("a goal of a spec with a counter", () => {
     expect(verdict).toBe("incomplete");
     expect(message).toContain("no proof, because outbid depends on how high ballot is");
     expect((await check(duel)).verdict).toBe("incomplete");
+  });
+
+  test("is proved for a counter among the locals of a process", async () => {
+    const retry = () =>
+      program({
+        name: "retry",
+        state: { isUp: boolean, done: boolean },
+        init: { isUp: true, done: false },
+        actions: { crash: { role: "fault", effect: (s) => void (s.isUp = false) } },
+        processes: (process) => ({
+          client: process({
+            locals: { tries: counter(3) },
+            init: { tries: 0 },
+            once: {
+              send: (_, me) => void me.tries++,
+              hear: (s, me) => {
+                s.done = s.isUp;
+                s.isUp = true;
+                if (!s.done) me.goto("send");
+              },
+            },
+          }),
+        }),
+        assumeProgress: true,
+        liveness: { served: eventually((s) => s.done) },
+      });
+    expect(resultText(await check(instance(retry, {})))).toMatch(
+      /up to +client.tries = 3 with faults; the recovery needs 5.*\nverified/,
+    );
   });
 
   test("gets a rising run from a simulation only if it is broken", async () => {

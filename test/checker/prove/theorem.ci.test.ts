@@ -10,6 +10,7 @@ import { SizeChecker } from "../../../checker/prove/size-checker.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
 import {
   boolean,
+  counter,
   eventually,
   ids,
   instance,
@@ -268,4 +269,24 @@ test.for(["extraKey", "restOfNull"])("the formulas of %s include its error", (ki
 test("structuredClone of a value that holds one object twice is refused", () => {
   const target = instance(corner, { nodes: 3, kind: "sharedInClone" });
   expect(() => translate(target, {})).toThrow("holds one object twice");
+});
+
+const tickets = ({ bound, slack }: { bound: number; slack: number }) =>
+  spec({
+    name: "tickets",
+    state: { next: counter(bound) },
+    init: { next: 0 },
+    actions: { take: { effect: (s) => void s.next++ } },
+    invariants: { isLow: (s) => slack === 0 || s.next <= bound + slack },
+  });
+
+test("a theorem about a counter covers its spare values, and says where they end", async () => {
+  const proveWith = (slack: number) =>
+    prove(instance(tickets, { bound: 2, slack }, { proof: { fixed: ["slack"] } }));
+  const result = await proveWith(0);
+  expect(result.theorem, proofText(result)).toMatchObject({
+    varying: ["bound"],
+    assumptions: [expect.stringContaining("next up to bound + 6")],
+  });
+  expect((await proveWith(3)).verdict).not.toBe("proved");
 });
