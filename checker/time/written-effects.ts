@@ -53,14 +53,13 @@ export class WrittenEffects {
     };
   }
 
-  /** An engine may have changed the variables, as by giving a network more room. */
+  /** The model may have other variables than the spec, as that of the merged engine does. */
   readonly #toAbsoluteModel = memoizeByObject((model: Model): Model => {
-    const variables = model.variables.map(({ name, schema }): Untyped => {
-      if (!isTimed(schema)) return { name, schema };
-      const declared: Untyped = this.#absoluteVariables.find((one) => one.name === name)!.schema;
-      const isNetwork = schema.kind === "network";
-      return { name, schema: isNetwork ? { ...schema, shapes: declared.shapes } : declared };
-    });
+    const findDeclared = (name: string) =>
+      this.#absoluteVariables.find((one) => one.name === name)!;
+    const variables = model.variables.map((one) =>
+      isTimed(one.schema) ? findDeclared(one.name) : one,
+    );
     return { ...model, variables };
   });
 

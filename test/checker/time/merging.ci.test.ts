@@ -104,18 +104,18 @@ describe("the merged search of a spec with instants", () => {
 
 const getUrl = (file: string) => pathToFileURL(built(`checker/check/${file}.ts`)).href;
 
-/** The age is read only after 40 messages, so the merged search is the first to need it. */
+/** The age is read only after 8 messages, so the merged search is the first to need it. */
 const LATE_NEED = `import { instancesOf, instant, range, spec, unordered } from "quorate";
 
 export const lateNeed = ({ limit }) => {
-  const network = unordered({ between: range(0, 1), messages: { Count: { n: range(0, 40) } }, atMost: 3 });
+  const network = unordered({ between: range(0, 1), messages: { Count: { n: range(0, 8) } }, atMost: 3 });
   return spec({
     name: "late-need",
-    state: { now: instant, seenAt: instant, count: range(0, 40), network },
+    state: { now: instant, seenAt: instant, count: range(0, 8), network },
     init: { now: 0, seenAt: 0, count: 0, network: [] },
     actions: {
-      tick: { clock: true, guard: (s) => s.count < 40 || s.now - s.seenAt < 3, effect: (s) => void s.now++ },
-      send: { effect: (s) => s.network.send({ type: "Count", from: 0, to: 1, n: Math.min(40, s.count + 1) }), guard: (s) => s.network.size < 3 },
+      tick: { clock: true, guard: (s) => s.count < 8 || s.now - s.seenAt < 3, effect: (s) => void s.now++ },
+      send: { effect: (s) => s.network.send({ type: "Count", from: 0, to: 1, n: Math.min(8, s.count + 1) }), guard: (s) => s.network.size < 3 },
       hear: {
         params: { m: network.any() },
         effect: (s, { m }) => {
@@ -125,7 +125,7 @@ export const lateNeed = ({ limit }) => {
         },
       },
     },
-    invariants: { isRecent: (s) => s.count < 40 || s.now - s.seenAt <= limit },
+    invariants: { isRecent: (s) => s.count < 8 || s.now - s.seenAt <= limit },
   });
 };
 export const instance = instancesOf(import.meta.url);
@@ -181,7 +181,7 @@ describe("a merged search beside the exact one", () => {
       invariants: { endsSoon: (s: Untyped) => s.hasAsked || s.until <= s.now + 5 },
     };
     const subject = instance(() => spec(definition), {}, { deadlockAllowed: "it ends" });
-    const options = { workers: 1, [SIDE_SEARCH_OPTION]: { firstTurnStates: 3, factor: 1e6 } };
+    const options = { workers: 1, [SIDE_SEARCH_OPTION]: { firstTurnStates: 3, factor: 20 } };
     const { verdict, message } = await check(subject, options);
     expect(verdict, message).toBe("verified");
   });
