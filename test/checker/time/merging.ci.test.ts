@@ -5,7 +5,11 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { SIDE_SEARCH_OPTION } from "../../../checker/check/side-searches.ts";
+import { HiddenModel } from "../../../checker/engines/merged/hidden-model.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
+import { createRelativeInstance } from "../../../checker/time/relative-instance.ts";
 import {
   boolean,
   breaks,
@@ -85,7 +89,6 @@ const OPTIONS = {
 
 describe("the merged search of a spec with instants", () => {
   test.each<Omit<Design, "timeout">>([
-    { testedIn: "guard" },
     { testedIn: "invariant" },
     { testedIn: "guard", hasConnections: true },
   ])("remembers the ages that it needs, with %o", async (design) => {
@@ -94,6 +97,18 @@ describe("the merged search of a spec with instants", () => {
     expect(early.engine).toBe("merged");
     const late = await check(createWatchdog({ ...design, timeout: LIMIT }), OPTIONS);
     expect(late.verdict, late.message).toBe("violated");
+  });
+
+  // The real runs beside a merged search soon meet the same need in so small a spec.
+  test("does not take an old instant for an exact one", () => {
+    const relative = createRelativeInstance(
+      createWatchdog({ timeout: 2, testedIn: "invariant" }),
+      {},
+    );
+    const { model } = new HiddenModel(buildModel(relative));
+    const [state] = createTransitionSystem(model).initial();
+    expect(() => model.invariants[0].holds(state)).toThrow(/needs the exact age of seenAt/);
+    expect(() => model.actions[0].conditions[0].holds(state, {})).toThrow(/needs the exact age/);
   });
 
   test("is refused if the messages hold instants", async () => {
@@ -181,7 +196,7 @@ describe("a merged search beside the exact one", () => {
       invariants: { endsSoon: (s: Untyped) => s.hasAsked || s.until <= s.now + 5 },
     };
     const subject = instance(() => spec(definition), {}, { deadlockAllowed: "it ends" });
-    const options = { workers: 1, [SIDE_SEARCH_OPTION]: { firstTurnStates: 3, factor: 20 } };
+    const options = { workers: 1, [SIDE_SEARCH_OPTION]: { firstTurnStates: 3, factor: 1e6 } };
     const { verdict, message } = await check(subject, options);
     expect(verdict, message).toBe("verified");
   });
