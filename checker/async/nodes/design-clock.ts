@@ -31,7 +31,7 @@ import { buildState } from "../../model/state/build-state.ts";
 import { createPlainBag, createPlainChannels } from "../../model/state/networks.ts";
 import { createPlainRecord, type PlainState } from "../../model/state/plain-state.ts";
 import { createRelativeState, toInitial } from "../../time/relative-types.ts";
-import { formatTime } from "../run/pauses.ts";
+import { formatTime } from "../run/format-time.ts";
 import type { Simulation } from "../run/simulation.ts";
 import { START_TIME_MS } from "../sandbox/host.ts";
 import type { Design } from "./design.ts";

@@ -29,8 +29,8 @@ export interface IgnoredMessage {
   readonly message: SpecMessage;
   /** What the design would have done with it. */
   readonly reaction: Move;
-  /** Whether the step has received other messages too. */
-  readonly hasOverlap: boolean;
+  /** How many messages the step has received, with this one. */
+  readonly overlap: number;
   /** What the node has sent back as if it had done the work. */
   readonly falseAnswer: SpecMessage | undefined;
 }
@@ -153,9 +153,9 @@ export class IgnoredMessageFinder {
     const isRepeat = hasRepeatedAnswer || this.#repeats.hasHandled(node, message);
     if (isRepeat && reaction.state === state) return;
 
-    const hasOverlap = step.received.length > 1;
+    const overlap = step.received.length;
     // In any other step, the node may have had another reason to send what it has.
-    const answers = step.cause === "message" && !hasOverlap ? listAnswers(step.sent, message) : [];
+    const answers = step.cause === "message" && overlap <= 1 ? listAnswers(step.sent, message) : [];
     const skipsWork = freshness === "fresh" && reaction.state !== state;
     const falseAnswer = answers.find((answer) => {
       const isResent = includesMessage(resent, answer);
@@ -163,7 +163,7 @@ export class IgnoredMessageFinder {
       const confirmsWork = skipsWork && this.#isConfirmation(answer, reaction, isResent);
       return confirmsWork && this.#isInTurn(node, message);
     });
-    const ignored = { node, message, reaction, hasOverlap, falseAnswer };
+    const ignored = { node, message, reaction, overlap, falseAnswer };
     // If the design could give that answer at any time, the node may still do the work later.
     if (falseAnswer !== undefined && includesMessage(resent, falseAnswer))
       this.#answered.push(ignored);

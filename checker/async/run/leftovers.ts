@@ -50,6 +50,7 @@ const describeFault = ({ hasSlowStep, path }: Simulation): string =>
 
 /** `settled(ms)` can end a run while a process hangs, and its assertions then never run. */
 export const reportUnfinishedProcesses = (simulation: Simulation): void => {
+  if (simulation.storm !== undefined) return;
   for (const actor of simulation.actors.values()) {
     const { name, isBusy, process, application, timers, openCalls } = actor;
     if (!isBusy || process === undefined || process.options.daemon) continue;

@@ -14,6 +14,10 @@ const ENGINE_MESSAGES: Readonly<Record<string, RegExp>> = {
 
 const NODE_CODES = /^ERR_(ASSERTION|INVALID_ARG_|INVALID_THIS|MISSING_ARGS|OUT_OF_RANGE)/;
 
+/** Whether it is an error that the runtime raises for wrong code. */
+export const isRuntimeError = (error: unknown): boolean =>
+  isError(error) && ENGINE_MESSAGES[error.name]?.test(error.message) === true;
+
 /** Whether it is a failed assertion, or an error that the runtime raises for wrong code. */
 export const isProgrammingError = (error: unknown): boolean =>
   isError(error) &&
@@ -21,4 +25,4 @@ export const isProgrammingError = (error: unknown): boolean =>
     // Jest's errors have no name of their own.
     "matcherResult" in error ||
     NODE_CODES.test(String(Reflect.get(error, "code"))) ||
-    ENGINE_MESSAGES[error.name]?.test(error.message) === true);
+    isRuntimeError(error));

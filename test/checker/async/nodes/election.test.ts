@@ -83,7 +83,9 @@ test("a pass says what it has not compared", async () => {
     "crashes (see the option faults)",
     expect.stringMatching(/^the invariant oneLeader, because no view shows node/),
   ]);
-  expect(scenarioText(result)).toMatch(/\n {2}compared +\d+ steps with election\/3\n/);
+  expect(scenarioText(result, { verbose: true })).toMatch(
+    /\n {2}compared +\d+ steps with election\/3\n/,
+  );
 });
 
 test("a failure is shrunk with progress, and its line replays it", async () => {

@@ -4,9 +4,12 @@ import {
   type ScenarioDefinition,
   type ScenarioResult,
 } from "../../../../checker/async/index.ts";
+import { isLarge } from "../../../large.ts";
+
+const FEW_STORMS = 3;
 
 /** Explores without shrinking, which takes longer than finding a failure. */
-export const exploreWithoutShrinking = (
+export const exploreWithAllStorms = (
   target: ScenarioDefinition,
   options: ExploreOptions = {},
 ): Promise<ScenarioResult> => {
@@ -17,4 +20,14 @@ export const exploreWithoutShrinking = (
     signal: stop.signal,
     onProgress: ({ violation }) => void (violation && stop.abort()),
   });
+};
+
+/** The same with only a few storms, which would double the cost of each pass. Large mode runs them all. */
+export const exploreWithoutShrinking = (
+  target: ScenarioDefinition,
+  options: ExploreOptions = {},
+): Promise<ScenarioResult> => {
+  const { randomSchedules, storms } = { ...target.options, ...options };
+  const keepsStorms = isLarge || randomSchedules === 0 || storms !== undefined;
+  return exploreWithAllStorms(target, keepsStorms ? options : { ...options, storms: FEW_STORMS });
 };

@@ -165,7 +165,7 @@ test("nodes get the faults of their design if the scenario names none", async ()
   const result = await expectPass({ crash: "restarts" });
   expect(result.bounds.faults).toEqual({ lose: 4, crash: 2 });
   expect(result.warnings).toBeUndefined();
-  expect(scenarioText(result)).toMatch(/\n {2}goals met +saved\n/);
+  expect(scenarioText(result, { verbose: true })).toMatch(/\n {2}goals met +saved\n/);
   const { verdict, message } = await run({ crash: "restarts", forgets: true });
   expect([verdict, message]).toEqual(["violated", expect.stringContaining("restarts")]);
 });

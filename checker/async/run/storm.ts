@@ -1,0 +1,132 @@
+// A storm is a schedule of `world.nodes` that goes beyond the scenario's budgets, as far as the design
+// allows. Take this sender:
+//
+//     for (let tries = 0; tries < 10 && !isConfirmed; tries++) {
+//       send("ledger", payment);
+//       await sleep(200);
+//     }
+//
+// Four losses never show its limit. But its design was checked with any number of losses, and with
+// any time between two steps. So a storm may lose a message a hundred times, and let a year pass.
+//
+// The scenario was written for its own budgets, so its assertions say nothing in a storm. Only the
+// design judges one (see `Simulation.fail`), and a storm that outgrows its constants is left out.
+// This file has the steps that only a storm can take. search/storms.ts plans the storms.
+
+import type { Actor, PendingTimer } from "./actor.ts";
+import type { Choice } from "./choice.ts";
+import type { Clock } from "./clock.ts";
+import { formatTime } from "./format-time.ts";
+
+/** A race within a node needs two messages at once. With many more, the design has too many orders to try. */
+export const MAX_OVERLAP = 2;
+/** A batch needs more. A storm in which the design cannot try all their orders is left out. */
+export const MAX_OVERLAP_IN_STORM = 4;
+
+/** Moves the clock to the next timer, like `:tick`, but uses up none of `world.settled(ms)`. */
+export const IDLE_ID = ":idle";
+/** Gives up on a scenario that waits for something which the storm has kept from happening. */
+export const LEAVE_ID = ":leave";
+const WAIT_ID = /^:wait\+([\d.]+)$/;
+
+/** The id of a wait, in which time passes although messages or timers are waiting. */
+export const formatWaitId = (durationMs: number): string => `:wait+${durationMs}`;
+
+/** Returns the time that passes in a choice, or undefined if it is no wait. */
+export const readWaitMs = (id: string): number | undefined => {
+  const match = WAIT_ID.exec(id);
+  return match === null ? undefined : Number(match[1]);
+};
+
+/** What the nodes tell a picker about the choices. */
+export interface StormGuide {
+  /** Names the kind of a choice, with the situation of the node that it strikes. */
+  nameTrial(choice: Choice): string;
+  /** Names the situation in which a long wait would begin now. */
+  nameWait(): string;
+  isStoreStep(choice: Choice): boolean;
+}
+
+/** The part of a run that a storm reads and changes. */
+interface StormyRun {
+  readonly actors: ReadonlyMap<string, Actor>;
+  readonly clock: Clock;
+  readonly test: Actor;
+  readonly faultsEndStep: number | undefined;
+  readonly epilogue: (() => Promise<void>) | undefined;
+  onSettled: (() => void) | undefined;
+  enter(actor: Actor, event: string, work: () => void): void;
+}
+
+/** Whether nothing can happen until the clock moves, or until `world.settled` returns. */
+export const isIdle = (choices: readonly Choice[]): boolean =>
+  choices.some(({ id }) => id === ":tick" || id === ":settled");
+
+export class Storm {
+  guide: StormGuide | undefined;
+  /** Whether the scenario has thrown or was left behind, and so may have left out some requests. */
+  hasEndedEarly = false;
+  /** Whether it has outgrown the design's constants, or the limits of the comparison. */
+  isUndecided = false;
+  /** The most messages and requests that a node has taken in one step. */
+  messagesAtOnce = 0;
+
+  constructor(private readonly simulation: StormyRun) {}
+
+  /** Whether the scenario and the check of progress have both ended. */
+  get isClosing(): boolean {
+    const { test, onSettled } = this.simulation;
+    return !test.isBusy && onSettled === undefined;
+  }
+
+  /** Lists the timers that are not due yet, the earliest first. */
+  listFutureTimers(): PendingTimer[] {
+    const { actors, clock } = this.simulation;
+    return [...actors.values()]
+      .flatMap(({ timers }) => timers.filter(({ dueMs }) => dueMs > clock.nowMs))
+      .sort((a, b) => a.dueMs - b.dueMs);
+  }
+
+  /**
+   * Returns the storm's own step with this id, if it can follow now. A wait can have any length, so
+   * these steps are not among the run's `choices`, and a picker has to ask for them.
+   */
+  findChoice(id: string, choices: readonly Choice[]): Choice | undefined {
+    const { clock, faultsEndStep } = this.simulation;
+    if (faultsEndStep !== undefined && !this.isClosing) return undefined;
+    if (id === LEAVE_ID) return this.hasEndedEarly || this.isClosing ? undefined : this.leave();
+    if (id === IDLE_ID) {
+      const [next] = isIdle(choices) ? this.listFutureTimers() : [];
+      const take = () => this.#moveClock(next.dueMs);
+      return next && { id, text: `the clock moves to ${formatTime(next.dueMs)}`, take };
+    }
+    const durationMs = readWaitMs(id);
+    if (durationMs === undefined) return undefined;
+    const endMs = clock.nowMs + durationMs;
+    const text = `WAIT: the clock moves to ${formatTime(endMs)}`;
+    return { id, text, fault: "late", take: () => this.#moveClock(endMs) };
+  }
+
+  /** Returns the step that goes on to the check of progress, although the scenario has not ended. */
+  leave(): Choice {
+    const { simulation } = this;
+    const { test } = simulation;
+    const finish = async (): Promise<void> => {
+      await simulation.epilogue?.();
+      test.isBusy = false;
+    };
+    const take = (): void => {
+      this.hasEndedEarly = true;
+      simulation.onSettled = undefined;
+      simulation.clock.setHorizon(simulation.clock.nowMs);
+      simulation.enter(test, "leave", () => void finish());
+    };
+    return { id: LEAVE_ID, text: "the scenario still waits", actor: test.name, take };
+  }
+
+  #moveClock(timeMs: number): void {
+    const { clock } = this.simulation;
+    clock.extendHorizon(timeMs - clock.nowMs);
+    clock.moveTo(timeMs);
+  }
+}
