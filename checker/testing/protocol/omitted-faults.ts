@@ -51,9 +51,9 @@ export const describeOmittedRates = (
   const allowsReplays = !disabled.includes("duplication") && !disabled.includes("delay");
   if (!allowsReplays) disabled.push("late duplicates");
   const parts = disabled.length > 0 ? [`${disabled.join(", ")} (turned off by \`faults\`)`] : [];
-  if (!freezes && canAffect("partitions", schema))
+  if (freezes === false && canAffect("partitions", schema))
     parts.push(
-      `${allowsReplays ? "late duplicates, " : ""}repeated requests (\`freezes: true\` in the row adds them)`,
+      `${allowsReplays ? "late duplicates, " : ""}repeated requests (turned off by \`freezes: false\`)`,
     );
   return parts.join("; ");
 };

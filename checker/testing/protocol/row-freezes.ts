@@ -1,4 +1,4 @@
-// Gives a `simulated` row with `freezes: true` the simulation that conformance plans use.
+// Gives a `simulated` row the simulation that conformance plans use, unless it has `freezes: false`.
 
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { NodeId, Protocol } from "../../../impl/runtime/core.ts";
@@ -8,15 +8,17 @@ import { requireSync } from "../../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import { createSimulation, createSwarmSource } from "./plan-run.ts";
 import { repeatUnanswered } from "./repeated-requests.ts";
+import type { ClusterNodes } from "./stall-text.ts";
 
 export interface FreezeOptions<Command, State = unknown> {
   /**
    * Uses the simulation of conformance plans. Messages arrive again much later, the cluster must
    * recover from several storms of faults, and a client repeats a request that got no reply.
+   * It is on by default, since a node that never answers passes without it.
    */
   readonly freezes?: boolean;
   /**
-   * With `freezes`: the others must answer while this many nodes stay dead, cut off, or on a
+   * The others must answer while this many nodes stay dead, cut off, or on a
    * stalled disk (default: 0).
    */
   readonly toleratedCrashes?: number;
@@ -27,10 +29,15 @@ export interface FreezeOptions<Command, State = unknown> {
    */
   readonly tolerance?: Tolerance<Readonly<Record<NodeId, State>>>;
   /**
-   * With `freezes`: whether a node may rightly leave this command unanswered, such as a request for
-   * a lock that is taken. Its client then moves on to another command.
+   * Whether a node may rightly leave this command unanswered, such as a request for
+   * a lock that is taken. Its client then moves on to another command. `states` has the running
+   * nodes, and shows for example that this one is no longer a member.
    */
-  readonly mayWait?: (command: Command, node: string) => boolean;
+  readonly mayWait?: (
+    command: Command,
+    node: string,
+    states: Readonly<Record<NodeId, State>>,
+  ) => boolean;
 }
 
 /** A plan has more, but a row compares all of them with the spec, whose constants must have room. */
@@ -55,16 +62,19 @@ const STALL_RUN = {
   },
 };
 
+export const hasFreezes = ({ freezes }: { readonly freezes?: boolean }): boolean =>
+  freezes !== false;
+
 /** @throws SpecError if an option is invalid, or would have no effect. */
 export const validateFreezeOptions = (
   row: FreezeOptions<never> & { readonly nodes: number },
 ): void => {
-  const { nodes, freezes = false, toleratedCrashes = 0 } = row;
+  const { nodes, freezes = true, toleratedCrashes = 0 } = row;
   if (typeof freezes !== "boolean")
     throw new SpecError(`freezes: expected true or false, got ${JSON.stringify(freezes)}.`);
   for (const option of ["toleratedCrashes", "tolerance", "mayWait"] as const)
     if (!freezes && row[option] !== undefined)
-      throw new SpecError(`${option} has no effect in this row. Add \`freezes: true\` to it.`);
+      throw new SpecError(`${option} has no effect in this row. Remove its \`freezes: false\`.`);
   const isInRange = toleratedCrashes >= 0 && toleratedCrashes < nodes;
   if (freezes && !(Number.isInteger(toleratedCrashes) && isInRange))
     throw new SpecError(
@@ -98,10 +108,7 @@ export const explainDemand = (
 /** The kit keeps the protocol's own state in the field `state` of a node's core. */
 type KitProtocol = Protocol & { readonly state: { readonly state: unknown } };
 
-const getHealthyStates = <P extends KitProtocol>(
-  { nodes }: Cluster<P>,
-  faulty: readonly NodeId[],
-) =>
+const getHealthyStates = (nodes: ClusterNodes, faulty: readonly NodeId[]) =>
   Object.fromEntries(
     Object.entries(nodes).flatMap(([node, { core }]) =>
       core && !faulty.includes(node) ? [[node, core.state]] : [],
@@ -114,13 +121,16 @@ export const addFreezes = <P extends KitProtocol>(
   { toleratedCrashes = 0, tolerance, mayWait }: FreezeOptions<P["command"]>,
   { seed, seeksStalls }: { readonly seed: number; readonly seeksStalls?: true },
   onFaulty: (nodes: readonly NodeId[]) => void,
+  getNodes: () => ClusterNodes,
 ): Simulation<P> => {
   let faulty: readonly NodeId[] = [];
   let cluster: Cluster<P> | undefined;
   // A faulty node that is up may rightly go on leading, out of the reach of the client's node.
   const mayFaultyNodeLead = (): boolean => faulty.some((node) => cluster?.nodes[node].up);
   const isReplyDue = (command: P["command"], to: NodeId): boolean =>
-    !faulty.includes(to) && !mayFaultyNodeLead() && !requireSync(mayWait?.(command, to), "mayWait");
+    !faulty.includes(to) &&
+    !mayFaultyNodeLead() &&
+    !requireSync(mayWait?.(command, to, getHealthyStates(getNodes(), [])), "mayWait");
   const { failures } = simulation.workload;
   const getKind = (command: P["command"]): string | undefined => {
     if (mayFaultyNodeLead()) return undefined;
@@ -143,7 +153,7 @@ export const addFreezes = <P extends KitProtocol>(
         cluster = current;
         if (tolerance === undefined) return nodes.length <= toleratedCrashes;
         return requireSync(
-          tolerance.allows(nodes, getHealthyStates(current, nodes)),
+          tolerance.allows(nodes, getHealthyStates(current.nodes, nodes)),
           "tolerance.allows",
         );
       },

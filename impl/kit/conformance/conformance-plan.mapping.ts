@@ -41,7 +41,7 @@ export interface ConformancePlan {
   /**
    * Ends each run with storms and freezes, in which just enough nodes must make progress while the
    * others stay dead, cut off or on a stalled disk. It is off by default. A built-in plan turns it
-   * on for its own protocol. For a changed one, write `{ ...createRaftPlan(changed), freezes: true }`.
+   * on, also for a changed protocol. To test less, write `{ ...createRaftPlan(changed), freezes: false }`.
    */
   readonly freezes?: boolean;
   /** Says what these runs do not check. Reports repeat it. */

@@ -49,7 +49,8 @@ const testKnownSeed = (
 ): void =>
   test(`simulated finds the mistake: ${name}`, async ({ annotate }) => {
     const { simulateSeed } = createTrials(table);
-    const [[, row]] = listSimulatedRows(table);
+    // A run without freezes is a fraction as long, so a search for a new seed stays affordable.
+    const row = { ...listSimulatedRows(table)[0][1], freezes: false };
     const mutant = mutate(table.protocol, mistake);
     const found = listFixedSeeds(MAX_SEEDS_PER_MUTANT, knownSeed).find(
       (seed) => simulateSeed(mutant, seed, row) !== undefined,

@@ -1,4 +1,4 @@
-// A simulated row with `freezes: true` must find stalls and late duplicates, and pass correct code.
+// A simulated row has freezes by default. It must find stalls and late duplicates, and pass correct code.
 import { describe, expect, test, vi } from "vitest";
 import {
   mutate,
@@ -35,10 +35,10 @@ describe("a chain that never answers writes", () => {
     ["other nodes", writes],
     ["other commands", writesAndReads],
   ])("cannot hide behind the replies to %s", async (_, row) => {
-    expect(await runTable({ ...table, simulated: row })).toEqual([
-      expect.stringMatching(/^ {2}left out +late duplicates, repeated requests \(`freezes: true`/),
+    expect(await runTable({ ...table, simulated: { ...row, freezes: false } })).toEqual([
+      expect.stringMatching(/^ {2}left out +late duplicates, repeated requests .*`freezes: false`/),
     ]);
-    await expect(runTable({ ...table, simulated: { ...row, freezes: true } })).rejects.toThrow(
+    await expect(runTable({ ...table, simulated: row })).rejects.toThrow(
       /no progress.*\{"type":"write","value":\d+\} at a/s,
     );
   });
@@ -52,15 +52,19 @@ describe("a chain that never answers writes", () => {
   const bounded = { ...writes, to: () => "a", constants: { nodes: 3, writes: 12 } };
 
   test("is reported as stalled before the bound that it reaches", async () => {
-    const result = runTable({ ...chainTable, protocol: silent, simulated: bounded });
+    const result = runTable({
+      ...chainTable,
+      protocol: silent,
+      simulated: { ...bounded, freezes: false },
+    });
     await expect(result).rejects.toThrow(/^seed 0: The cluster made no progress.*is inconclusive/s);
     await expect(result).rejects.toThrow(SpecError);
   });
 
   test("fails with the stall alone if the row has freezes", () =>
-    expect(
-      runTable({ ...chainTable, protocol: silent, simulated: { ...bounded, freezes: true } }),
-    ).rejects.toThrow(/^seed 0: The cluster made no progress(?!.*inconclusive)/s));
+    expect(runTable({ ...chainTable, protocol: silent, simulated: bounded })).rejects.toThrow(
+      /^seed 0: The cluster made no progress(?!.*inconclusive)/s,
+    ));
 });
 
 describe("a correct chain", () => {
@@ -252,7 +256,9 @@ describe("an inbox that drops duplicates", () => {
   });
 
   test("fails only with freezes if it forgets after a second", async () => {
-    expect((await runTable({ ...table, simulated: row }))[0]).toContain("late duplicates");
+    expect((await runTable({ ...table, simulated: { ...row, freezes: false } }))[0]).toContain(
+      "late duplicates",
+    );
     await expect(runTable({ ...table, simulated: { ...row, freezes: true } })).rejects.toThrow(
       "arrived twice",
     );
@@ -301,13 +307,13 @@ test("a row in which nothing happens says that no timer fires", async () => {
 
 test.each<[string, object]>([
   ["freezes: expected true or false, got 3", { freezes: 3 }],
-  ["toleratedCrashes has no effect", { toleratedCrashes: 1 }],
-  ["tolerance has no effect", { tolerance: { allows: () => true } }],
+  ["toleratedCrashes has no effect", { freezes: false, toleratedCrashes: 1 }],
+  ["tolerance has no effect", { freezes: false, tolerance: { allows: () => true } }],
   ["tolerance: expected", { freezes: true, tolerance: () => true }],
   ["Remove one", { freezes: true, toleratedCrashes: 1, tolerance: { allows: () => true } }],
   ["allows returned a promise", { freezes: true, tolerance: { allows: async () => true } }],
   ["allows refused each", { freezes: true, seeds: 1, tolerance: { allows: () => false } }],
-  ["mayWait has no effect", { mayWait: () => true }],
+  ["mayWait has no effect", { freezes: false, mayWait: () => true }],
   ["from 0 to 2, got 3", { freezes: true, toleratedCrashes: 3 }],
   ["mayWait returned a promise", { freezes: true, mayWait: async () => true }],
 ])("a faulty row fails with %j", (message, options) =>

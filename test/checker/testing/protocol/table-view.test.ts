@@ -23,6 +23,8 @@ const twoWrites = {
   ],
 };
 const randomWrites = {
+  // Runs with freezes would need far larger constants.
+  freezes: false,
   nodes: 3,
   seeds: 3,
   requests: 3,
@@ -135,7 +137,15 @@ const twoAdds = {
     [1, add],
   ],
 };
-const randomAdds = { nodes: 2, constants, seeds: 2, next: () => add, to: () => "b" };
+const randomAdds = {
+  // Runs with freezes would need far larger constants.
+  freezes: false,
+  nodes: 2,
+  constants,
+  seeds: 2,
+  next: () => add,
+  to: () => "b",
+};
 const clients = [[["b", add]], [["b", add]]];
 
 type CounterMutation = ProtocolMutation<typeof counterTable.protocol.schema, { count: number }>;

@@ -89,6 +89,12 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
       nodes: 4,
       joining: 1,
       seeds: 6,
+      // A node outside the cluster hears from no leader, so a real client tries another address.
+      mayWait: (_, node, states) =>
+        Object.values(states).some(
+          ({ role, log }) =>
+            role === "leader" && !log.configurations.at(-1)!.members.some(({ id }) => id === node),
+        ),
       next: (draw, count) => {
         const id = nodes[draw.choose(4)];
         const commands = [

@@ -138,6 +138,7 @@ export const createFeedTable = (code: FeedCode, design: FeedDesign, faults = {})
     message: (m) => m,
     view: ({ disks }) => ({ count: disks.a.count, owesData: unobserved, owesCommit: unobserved }),
     simulated: {
+      freezes: false,
       nodes: 2,
       constants: { design },
       seeds: 6,

@@ -193,6 +193,7 @@ describe("a counter whose client is a process of the design, and whose sync is a
         backup: disks.b.count,
       }),
       simulated: {
+        freezes: false,
         nodes: 2,
         constants: { max: 1000 },
         seeds: 10,

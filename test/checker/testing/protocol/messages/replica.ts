@@ -204,6 +204,7 @@ export const createReplicaTable = (
       told: Math.max(0, ...replies.map(({ result }) => ("length" in result ? result.length : 0))),
     }),
     simulated: {
+      freezes: false,
       nodes: 5,
       constants: { followers: ["b", "c", "d", "e"], entries: 1000, ...constants },
       seeds,

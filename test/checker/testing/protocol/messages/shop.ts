@@ -111,6 +111,7 @@ export const createShopTable = (variant: ShopVariant, command: "greet" | "lock")
     message: (m) => ({ ...m, from: toNumber(m.from), to: toNumber(m.to) }),
     view: ({ memory }) => ({ shop: (n) => memory[n - 1], wasLocked: unobserved }),
     simulated: {
+      freezes: false,
       nodes: 2,
       constants: {},
       seeds: 10,
