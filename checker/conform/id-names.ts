@@ -96,14 +96,20 @@ export class IdNames {
     return this.#bySpecName.get(formatScalar(keys, key)) ?? key;
   }
 
-  #decodeFields(fields: Fields, value: Untyped, path: string, use: Use): Record<string, unknown> {
+  #decodeFields(
+    fields: Fields,
+    value: Untyped,
+    path: string,
+    use: Use,
+    isMessage = false,
+  ): Record<string, unknown> {
     const known = Object.keys(fields);
     if (!isRecord(requireSync(value, path)))
       throw createError(path, `{ ${known.join(", ")} }`, value);
     const isGiven = (name: string) => name in value && !this.#isUnset(fields[name], value[name]);
     const names = use === "argument" || use === "whole" ? known : known.filter(isGiven);
     // A member that has all of the spec's fields cannot have misspelt one, so it may have others.
-    const isComplete = (use === "member" || use === "whole") && known.every(isGiven);
+    const isComplete = (use === "member" || use === "whole" || isMessage) && known.every(isGiven);
     if (!isComplete) rejectUnknownMembers(path, this.#omitUnset(value), known);
     return Object.fromEntries(
       names.map((name) => [name, this.#decode(fields[name], value[name], `${path}.${name}`, use)]),
@@ -140,7 +146,13 @@ export class IdNames {
           throw createError(path, `one of ${formatSchema(schema)}`, value);
         // The matcher compares each field of a variant as one value, even if it is a record.
         const shape = schema.shapes[type];
-        const decoded = this.#decodeFields(shape, fields, path, use === "partial" ? "member" : use);
+        const decoded = this.#decodeFields(
+          shape,
+          fields,
+          path,
+          use === "partial" ? "member" : use,
+          use === "argument",
+        );
         if (use === "partial") {
           rejectUnknownMembers(path, this.#omitUnset(fields), Object.keys(shape));
           for (const [name, field] of Object.entries(decoded))

@@ -175,6 +175,15 @@ test("a node may stay down while a write of its start is pending", async () => {
   expect([result.verdict, result.unusedFaults], scenarioText(result)).toEqual(["tested", []]);
 });
 
+test("a field of a message that the design lacks is ignored, but a missing one is an error", async () => {
+  const sendAs = (convert: (put: Put) => object) =>
+    run({ write: ({ send }, puts) => puts.map((put) => send("2", convert(put))) });
+  const traced = await sendAs((put) => ({ ...put, traceId: crypto.randomUUID() }));
+  expect([traced.verdict, traced.warnings], scenarioText(traced)).toEqual(["verified", undefined]);
+  const renamed = await sendAs(({ type, value }) => ({ type, val: value }));
+  expect(renamed.message).toContain("has no field val, and needs value");
+});
+
 test("a node whose remote call stays open gets a warning", async () => {
   const waiting = scenario((world) => {
     const disk = world.remote("disk", { write: () => new Promise(() => {}) });
