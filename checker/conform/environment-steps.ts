@@ -64,6 +64,8 @@ const findEnvironmentSteps = (
       hasFewArguments(action) &&
       !settings.hidden.some((hidden) => hidden.action === action),
   );
+  // If a lease may have expired, that is a likelier explanation than a crash.
+  actions.sort((one, other) => Number(one.role === "fault") - Number(other.role === "fault"));
   let paths: readonly Path[] = from.map((state) => ({ state, steps: [] }));
   let tries = 0;
   for (let length = 1; length <= MAX_STEPS; length++) {

@@ -14,6 +14,7 @@ import type { ExpectedAction, ExpectedSteps } from "./expected-steps.ts";
 import { hasAllArguments, type NamedAction } from "./named-steps.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
 import { getRedeliveryAction, Redelivery } from "./redelivery.ts";
+import { getRerunAction, Rerun } from "./rerun.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
 import { rejectWrongTypes } from "./wrong-types.ts";
 
@@ -117,6 +118,7 @@ export class HintParser {
 
   private parseAction(hint: Untyped, location: string): ExpectedAction {
     if (hint instanceof Redelivery) return this.parseRedelivery(hint, location);
+    if (hint instanceof Rerun) return this.parseRerun(hint, location);
     if (typeof hint === "string") return this.parseAction({ action: hint }, location);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
@@ -138,6 +140,11 @@ export class HintParser {
     return this.intern(getRedeliveryAction(duplicate), args);
   }
 
+  private parseRerun({ action: name, args }: Rerun, location: string): ExpectedAction {
+    const [crash, parameters] = this.findAction(name, location);
+    return this.intern(getRerunAction(crash), parseView(parameters, args, location));
+  }
+
   private findAction(name: string, location: string): readonly [ModelAction, StatePart] {
     const found = this.actions.get(name);
     if (found) return found;
@@ -145,8 +152,8 @@ export class HintParser {
   }
 
   private intern(action: ModelAction, args: ObservedValues, mayRepeat = false): ExpectedAction {
-    const isRedelivery = action !== this.model.actions[action.index];
-    const mark = isRedelivery ? "^" : mayRepeat ? "*" : "";
+    const isVariant = action !== this.model.actions[action.index];
+    const mark = isVariant ? "^" : mayRepeat ? "*" : "";
     const key = `${action.index}${mark}(${args.leaves.length === 0 ? "" : args.key})`;
     const cached = this.expectedByKey.get(key);
     if (cached) return cached;

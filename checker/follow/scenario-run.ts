@@ -10,6 +10,12 @@ export interface AttachedMatcher<D extends AnySpec> {
   readonly recordStep: (describe: () => string) => void;
 }
 
+/** A process of a scenario between two crashes. After a restart, `a` has the id `a'`. */
+export interface ProcessLife {
+  readonly process: string;
+  readonly id: string;
+}
+
 /** One schedule of a scenario. */
 export interface ScenarioRun {
   /** Whether the search has moved on. Another run may then be using the matcher. */
@@ -22,6 +28,14 @@ export interface ScenarioRun {
   warnOnce(subject: string, describe: () => string): void;
   /** The faults of this schedule, `slow` for a slow step, and `horizon` if it left timers unfired. */
   listDisturbances(): readonly string[];
+  /** The lives that have ended in a crash so far, for each process in their order. */
+  listCrashed(): readonly ProcessLife[];
+  /** The process whose code is running, or whose call a remote object is handling. */
+  findReporter(): ProcessLife | undefined;
+  /** The crashed life after which a remote object is cleaning up right now, as with a rollback. */
+  getGoneCallerId(): string | undefined;
+  /** Makes a value part of the run's state, so that the search tells schedules apart by it. */
+  watchState(read: () => unknown): void;
   atEnd(check: () => void): void;
   fail(error: FollowError): void;
 }

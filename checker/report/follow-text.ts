@@ -8,6 +8,7 @@ import { isImplicitAction } from "../../specs/language/process-metadata.ts";
 import type { Coverage } from "../conform/coverage.ts";
 import { summarizeFields } from "../conform/coverage-gaps.ts";
 import type { Attempt, Difference, Divergence } from "../conform/divergence.ts";
+import { findFaultKind } from "../conform/fault-kinds.ts";
 import { getFollowedModel, listUncheckedProperties } from "../conform/followed-model.ts";
 import type { Unfinished } from "../conform/unfinished.ts";
 import type { Json, ViolationExplanation } from "../result.ts";
@@ -90,7 +91,7 @@ const explainFailure = (
     );
   if (environment) {
     const names = [...new Set(environment.map(({ action }) => action))];
-    lines.push(adviseOnEnvironment(names, neverTaken, style));
+    lines.push(adviseOnEnvironment(instance.spec, names, neverTaken, style));
   }
   if (maxHidden !== undefined)
     lines.push(
@@ -105,6 +106,7 @@ const explainFailure = (
 
 /** Hiding an action that the code reports would let Quorate invent it, and so explain a bug away. */
 const adviseOnEnvironment = (
+  spec: AnySpec,
   actions: readonly string[],
   neverTaken: readonly string[],
   style: OptionStyle,
@@ -112,6 +114,9 @@ const adviseOnEnvironment = (
   const reported = actions.filter((name) => !neverTaken.includes(name));
   if (reported.length > 0)
     return `The code reports ${formatList(reported)} elsewhere. If that happened here too, report it.`;
+  // A hidden crash frees every lock at any time, so it would excuse the very bugs that locks prevent.
+  if (style === "call" && actions.some((name) => findFaultKind(spec, name) === "crash"))
+    return "If the code has really crashed, report that too, when it restarts.";
   const option = style === "call" ? `hidden: ${JSON.stringify(actions)}` : `--hidden ${actions}`;
   return `If that happened, report it too, or let Quorate infer it with ${option}.`;
 };

@@ -5,6 +5,7 @@ import { getFollowedModel } from "../../conform/followed-model.ts";
 import { Matcher, type MatcherOptions } from "../../conform/watch.ts";
 import {
   type AttachedMatcher,
+  type ProcessLife,
   type ScenarioRun,
   setScenarioFinder,
 } from "../../follow/scenario-run.ts";
@@ -109,6 +110,13 @@ const FAILURE_KINDS = {
 
 const getWarnedSubjects = memoizeByObject((_: Coverage) => new Set<string>());
 
+/** Each restart has added one mark to the actor's id. */
+const listCrashedLives = ({ name, id, isDead }: Actor): ProcessLife[] =>
+  Array.from({ length: id.length - name.length + Number(isDead) }, (_, restarts) => ({
+    process: name,
+    id: name + "'".repeat(restarts),
+  }));
+
 const getScenarioRun = memoizeByObject((simulation: Simulation): ScenarioRun => {
   // No code of the user's runs in a final check, so its failure points at the call of `follow`.
   let finalCheckSite: SourceLocation | undefined;
@@ -128,6 +136,16 @@ const getScenarioRun = memoizeByObject((simulation: Simulation): ScenarioRun => 
       ),
       ...(simulation.clock.reachedHorizonMs === undefined ? [] : ["horizon"]),
     ],
+    listCrashed: () =>
+      simulation.path.faults.includes("crash")
+        ? [...simulation.actors.values()].flatMap(listCrashedLives)
+        : [],
+    findReporter: () => {
+      const { caller, host } = contexts.getStore() ?? {};
+      return caller ?? (host instanceof Actor ? host.identity : undefined);
+    },
+    getGoneCallerId: () => simulation.goneCallerId,
+    watchState: (read) => void simulation.monitors.push(read),
     atEnd: (check) => {
       const site = simulation.locate();
       simulation.finalChecks.push(() => {

@@ -130,7 +130,7 @@ test("a report does not list the internals of a database as never taken or not o
   expect([...neverTaken, ...notObserved].join()).toMatch(/dbBreaksDeadlock.*_internal/);
   expect(text).not.toMatch(/dbBreaksDeadlock|_internal/);
   const { warnings } = await explore((world) => world.later().then(() => void takeRun()));
-  expect(warnings?.[0]).toMatch(/^never taken in \S+: end, writerCrashes$/);
+  expect(warnings?.[0]).toMatch(/^never taken in \S+: end$/);
 });
 
 test("a failure does not suggest hiding an action that the code reports", () => {

@@ -254,9 +254,8 @@ describe("code that stops halfway", () => {
     expect(warnings).toContainEqual(expect.stringMatching(/^after a slow step.* before pay/));
   });
 
-  test("a crash that the code cannot report is named, and can be hidden", async () => {
-    const { message } = await exploreWallet(true, { crash: 1 });
-    expect(message).toContain('hidden: ["requestCrashes"]');
+  test("a crash that the code cannot report is followed, and may also be hidden", async () => {
+    expect((await exploreWallet(true, { crash: 1 })).verdict).toBe("verified");
     const hidden = await exploreWallet(true, { crash: 1 }, { hidden: ["requestCrashes"] });
     expect(hidden.verdict).toBe("verified");
   });
