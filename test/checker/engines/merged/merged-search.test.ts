@@ -7,7 +7,7 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { runSearch } from "../../../../checker/search/run-search.ts";
-import { instance, range, spec } from "../../../../specs/language/index.ts";
+import { instance, loses, range, spec } from "../../../../specs/language/index.ts";
 import { formatVerbose } from "../../../support/result-details.ts";
 import { buildGraphs } from "./graphs.ts";
 import { buildReplication } from "./replication.ts";
@@ -44,6 +44,18 @@ const wasSent = (s: Untyped) => s.sent > 0 || s.network.every((m: Untyped) => m.
 
 test("the callback of an invariant runs in every merged state, so a pass skips no errors", async () => {
   const result = await check(buildRequests({ parts: () => ({ invariants: { wasSent } }) }), MERGED);
+  expect(result.verdict).toBe("verified");
+  expect(formatVerbose(result)).not.toContain("errors in rare states");
+});
+
+test("a callback that would throw only on a message that cannot be in flight yet skips nothing", async () => {
+  // The second request has no slot, but is sent only once this guard no longer asks.
+  const slots = [{ isOpen: false }, { isOpen: true }];
+  const guard = (s: Untyped) => s.sent < 2 && s.network.some((m: Untyped) => slots[m.n].isOpen);
+  const parts = (network: Untyped) => ({
+    actions: { look: { guard, effect: () => {} }, lose: loses(network) },
+  });
+  const result = await check(buildRequests({ limits: { whenFull: "loseNewest" }, parts }), MERGED);
   expect(result.verdict).toBe("verified");
   expect(formatVerbose(result)).not.toContain("errors in rare states");
 });
