@@ -3,10 +3,12 @@
 // - If no run gets to a bound either, the state is stuck.
 // - If retries fill the network, it is stuck too, provided that no larger one would help (open-runs.ts).
 // - If a run spends all its tries in vain, the check is left open (vain-tries.ts).
-// - Any other such state is merely near a bound, so the check is only named as skipped.
-import type { Model, ModelAction } from "../model/definition/model.ts";
+// - Any other such state is merely near a bound. The check is then named as skipped, unless the bound
+//   limits only the faults, and a run finishes beyond it (finish-beyond-bound.ts).
+import { hasFaultBound, type Model, type ModelAction } from "../model/definition/model.ts";
 import { listNetworks } from "../model/definition/networks.ts";
 import type { Untyped } from "../model/schema/schema.ts";
+import { createFinishTest } from "../model/semantics/finish-beyond-bound.ts";
 import { isStuckWithAnyRoom } from "../model/semantics/open-runs.ts";
 import type { Goal } from "../model/semantics/reachability.ts";
 import { VainTries } from "../model/semantics/vain-tries.ts";
@@ -51,6 +53,7 @@ export function* findUnfinishedRun(
     return { stuckRun: search.traceTo(outcome.state), isShortest: !outcome.mayNotBeFirst };
   if (acceptsBounds) return {};
   const canFinish = outcome.canFinish!;
+  if (hasFaultBound(model) && (yield* finishesBeyondBound(searched, canFinish))) return {};
   if (outcome.verdict === "reachable") return yield* examineTries(searched, canFinish);
 
   const run = search.traceTo(outcome.state);
@@ -70,6 +73,21 @@ export function* findUnfinishedRun(
     findCutAction(model, goal, undecided),
   );
   return { skipReason, ...retries, ...(yield* examineTries(searched, canFinish)) };
+}
+
+/** Whether each state that cannot finish within the bound on faults can do so beyond it. */
+function* finishesBeyondBound(
+  { model, goal, search }: SearchedModel,
+  canFinish: Uint8Array,
+): Generator<number, boolean> {
+  const finishes = createFinishTest(model, goal);
+  // The deepest states are nearest to the goal, so the searches from the others end at them.
+  for (let state = canFinish.length - 1; state >= 0; state--) {
+    if (canFinish[state] === 1) continue;
+    if (!finishes(search.stateAt(state))) return false;
+    yield 0;
+  }
+  return true;
 }
 
 /** Retries fill a network of any size, so a run that retries in vain always gets to that bound. */

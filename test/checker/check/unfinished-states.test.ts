@@ -5,6 +5,7 @@ import { replay, resultText } from "../../../checker/index.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import {
   boolean,
+  counter,
   instance,
   listOf,
   loses,
@@ -210,4 +211,41 @@ describe.each(ENGINES)("with the %s engine, a client", (engine) => {
     const result = await checkCalls(design, engine);
     expect(result.verdict, resultText(result)).toBe("verified");
   });
+});
+
+const countedCalls = ({ needs }: { needs: number }) =>
+  spec({
+    name: "counted-calls",
+    state: { missing: range(0, needs), tries: counter(2), isDone: boolean },
+    init: { missing: 0, tries: 0, isDone: false },
+    actions: {
+      expire: {
+        role: "fault",
+        guard: (s) => s.missing === 0 && !s.isDone,
+        effect: (s) => void (s.missing = needs),
+      },
+      call: {
+        guard: (s) => !s.isDone,
+        effect: (s) => {
+          s.isDone = s.missing === 0;
+          if (s.isDone) return;
+          s.tries++;
+          s.missing--;
+        },
+      },
+    },
+    terminal: (s) => s.isDone,
+  });
+
+test.for([1, 4])(
+  "a client that finishes %i tries beyond its counter skips nothing",
+  async (needs) => {
+    const result = await checkWithoutAudits(instance(countedCalls, { needs }), {});
+    expect([result.verdict, listSkippedMessages(result, "finish")]).toEqual(["verified", []]);
+  },
+);
+
+test("a client that does not finish beyond its counter either is incomplete", async () => {
+  const result = await checkWithoutAudits(instance(countedCalls, { needs: 200 }), {});
+  expect(result.verdict).toBe("incomplete");
 });
