@@ -16,13 +16,15 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { identifyCase } from "../../search/liveness/cases.ts";
 import { buildFairCycle, StemSearch } from "../../search/liveness/lasso.ts";
 import type { Finding } from "../../search/search.ts";
+import { CUT } from "../../search/state-graph.ts";
 import { type GoalWalk, getState, owesGoal } from "./goal-walk.ts";
 import { listRangesLike } from "./number-limits.ts";
+import type { RealStep } from "./real-graph.ts";
 import { type Lowering, type RoundEdge, RoundGraph, type RoundStep } from "./round-graph.ts";
 import { selectRead } from "./terms.ts";
 
-/** The reference engine takes these steps, so each state costs up to a millisecond. */
-const MAX_ROUND_STATES = 10_000;
+/** For all graphs of one goal together. The reference engine takes these steps, so each state costs about a millisecond. */
+const MAX_ROUND_STATES = 4_000;
 /** A limit in the spec's code that allows more rounds than this is not the real system's. */
 const CONFIRMED_ROUNDS = 30;
 const MAX_SHOWN_ROUNDS = 6;
@@ -61,28 +63,30 @@ export function* findEndlessRound(
   // Nothing converges while new work keeps coming, so that kind of goal assumes that the work ends.
   if (walk.table.kind === "eventuallyAlways") return "none";
   const owing = walk.listNodes().filter(owesGoal);
-  const edge = owing.find((node) =>
-    graph
-      .getSteps(getState(node))
-      .some((step) => step.kind.type !== "fault" && !walk.isTaken(step)),
-  );
+  // A timeout that fits the types was left out only because it is early.
+  const isCutOff = (step: RealStep) =>
+    !walk.isTaken(step) &&
+    (step.kind.type === "ordinary" || (step.kind.type === "timeout" && step.target === CUT));
+  const edge = owing.find((node) => graph.getSteps(getState(node)).some(isCutOff));
   if (edge === undefined) return "none";
   let titles = listBoundedRanges(graph.model, graph.decode(getState(edge)));
   if (titles.length === 0) return "none";
-  let isComplete = true;
+  let spareStates = MAX_ROUND_STATES;
   for (let i = 0; i < LOWERINGS.length; ) {
     const ranges = listRangesLike(graph.model, titles);
     const search = new RoundSearch(walk, { ...LOWERINGS[i], ranges }, needsRequest);
-    isComplete = yield* search.explore(owing);
+    const isComplete = yield* search.explore(owing, spareStates);
+    spareStates -= search.graph.expandedStates;
     const round = yield* search.findRound();
     if (round !== undefined) return round;
     // Another number may rise with each round, such as a count of failures.
     const overflowing = [...search.graph.overflowing].map(({ title }) => title);
     if (overflowing.length > 0) titles = [...titles, ...overflowing];
-    else if (search.hasMetFalseLoop && isComplete) i++;
+    else if (!isComplete) return "tooLarge";
+    else if (search.hasMetFalseLoop) i++;
     else break;
   }
-  return isComplete ? "none" : "tooLarge";
+  return "none";
 }
 
 /** Returns the titles of the counters, and of the ranges that a bound reads. */
@@ -122,14 +126,14 @@ class RoundSearch {
   }
 
   /** Returns whether it has seen every state. It finishes each start first, so that a part of the graph has loops too. */
-  *explore(nodes: readonly number[]): Generator<void, boolean> {
+  *explore(nodes: readonly number[], maxStates: number): Generator<void, boolean> {
     const { graph } = this;
     for (const node of nodes) {
       const start = graph.add(this.#walk.graph.decode(getState(node)));
       if (!this.#starts.has(start)) this.#starts.set(start, node);
       yield;
       while (!graph.isComplete) {
-        if (graph.expandedStates >= MAX_ROUND_STATES) return false;
+        if (graph.expandedStates >= maxStates || graph.overflowing.size > 0) return false;
         graph.expandNext();
         yield;
       }

@@ -25,6 +25,8 @@ export interface RealStep {
   readonly args: Arguments;
   /** It is `CUT` if the result does not fit the types, or if `allow` forbids the step. */
   readonly target: number;
+  /** Whether a full network has dropped a message that it sends. */
+  readonly drops: boolean;
 }
 
 export class RealGraph {
@@ -83,15 +85,23 @@ export class RealGraph {
   expand(state: number): readonly RealStep[] {
     const known = this.#steps[state];
     if (known !== undefined) return known;
-    const found: { action: number; args: Arguments; words?: Int32Array }[] = [];
+    const found: { action: number; args: Arguments; words?: Int32Array; drops: boolean }[] = [];
+    let { dropCount } = this.#real;
+    const hasDropped = (): boolean => {
+      const before = dropCount;
+      dropCount = this.#real.dropCount;
+      return dropCount > before;
+    };
     this.#table.load(state, CURRENT);
     this.#real.expand(
       () => [this.#table.copy(state)],
-      (action, args) => found.push({ action, args, words: this.#real.copyCurrent() }),
-      (action, args) => found.push({ action, args }),
+      (action, args) =>
+        found.push({ action, args, words: this.#real.copyCurrent(), drops: hasDropped() }),
+      (action, args) => found.push({ action, args, drops: hasDropped() }),
     );
     this.#stepCount += found.length;
-    return (this.#steps[state] = found.map(({ action, args, words }) => ({
+    return (this.#steps[state] = found.map(({ action, args, words, drops }) => ({
+      drops,
       kind: this.kinds.get(action, args),
       args,
       target: words ? this.#add(words) : CUT,

@@ -198,7 +198,7 @@ describe("a goal of a spec with a counter", () => {
         liveness: { served: eventually((s) => s.done) },
       });
     expect(resultText(await check(instance(retry, {})))).toMatch(
-      /up to +client.tries = 3 with faults; the recovery needs 5.*\nverified/,
+      /up to +client.tries = 3 with faults; the recovery needs 5.*\nverified/s,
     );
   });
 

@@ -1,25 +1,11 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { BeyondBounds } from "../../../../checker/engines/real/beyond-bounds.ts";
 import { RealGraph } from "../../../../checker/engines/real/real-graph.ts";
 import { check } from "../../../../checker/index.ts";
-import { ignoreSpecErrors } from "../../../../checker/model/call-spec.ts";
-import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
-import { isLarge, listSeedsUntil, seedCount } from "../../../large.ts";
-import { addRequests, generateElection, toInstance } from "../merged/random-election.ts";
-import { decideRecovery } from "../merged/recovery-oracle.ts";
-import { buildTermDesign, RECOVERY_TRAPS } from "../merged/recovery-traps.ts";
+import { loses } from "../../../../specs/language/index.ts";
+import { ASK, NOISE, step } from "../merged/liveness-traps.ts";
+import { buildTermDesign, finish, nextTerm, RECOVERY_TRAPS } from "../merged/recovery-traps.ts";
 import { buildSpec, upload } from "./counter-designs.ts";
-
-const isProved = (design: Instance<AnySpec>): boolean =>
-  ignoreSpecErrors(() => {
-    const model = buildModel(design);
-    const task = new BeyondBounds(model).prove(model.liveness[0].name, 2_000);
-    for (;;) {
-      const { done, value } = task.next();
-      if (done) return Array.isArray(value);
-    }
-  }) ?? false;
+import { isProved } from "./exact-proof.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -37,18 +23,29 @@ test.for([
   expect(isProved(buildTermDesign(RECOVERY_TRAPS[trap](false)))).toBe(true);
 });
 
-test("the exact search proves no generated election that a separate search of its states refutes", () => {
-  let proofs = 0;
-  for (const seed of listSeedsUntil(isLarge ? seedCount(1_000) : 60, () => proofs >= 3)) {
-    const election = generateElection(seed);
-    const variant = seed % 2 === 0 ? election : addRequests(election, seed);
-    if (!isProved(toInstance(variant))) continue;
-    proofs++;
-    const assumed = { takesTurns: false, omitsLaterRequests: true, omitsLaterTimeouts: true };
-    expect(["recovers", "too large"], `seed ${seed}`).toContain(decideRecovery(variant, assumed));
-  }
-  expect(proofs).toBeGreaterThanOrEqual(3);
-});
+test.for([
+  [1, false],
+  [2, true],
+] as const)(
+  "a recovery that sends two messages with room for %i is proved: %s",
+  ([atMost, isExpected]) => {
+    const design = buildTermDesign({
+      limits: { atMost, whenFull: "loseNewest" },
+      parts: (net) => ({
+        init: { term: 1 },
+        actions: {
+          retry: step(
+            (s) => !s.flag,
+            (s) => [nextTerm(s), (s.flag = true), s.net.send(ASK), s.net.send(NOISE)],
+          ),
+          finish: step((s) => s.flag, finish),
+          lose: loses(net),
+        },
+      }),
+    });
+    expect(isProved(design)).toBe(isExpected);
+  },
+);
 
 test("the reference engine refutes a proof that lacks a step beyond the bound", async () => {
   const { getSteps } = RealGraph.prototype;

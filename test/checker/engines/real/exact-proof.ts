@@ -1,0 +1,15 @@
+import { BeyondBounds } from "../../../../checker/engines/real/beyond-bounds.ts";
+import { ignoreSpecErrors } from "../../../../checker/model/call-spec.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+
+/** Whether the exact search beyond the bound proves the first goal by itself. */
+export const isProved = (design: Instance<AnySpec>, maxStates = 2_000): boolean =>
+  ignoreSpecErrors(() => {
+    const model = buildModel(design);
+    const task = new BeyondBounds(model).prove(model.liveness[0].name, maxStates);
+    for (;;) {
+      const { done, value } = task.next();
+      if (done) return Array.isArray(value);
+    }
+  }) ?? false;
