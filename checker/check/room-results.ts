@@ -61,7 +61,7 @@ const describeObstacle = ({ engine, merged, skipped = [] }: Result): string => {
   const [reason] = Object.values(merged.undecided);
   if (reason !== undefined) return `, because ${reason.replace(/\.$/, "")}`;
   if (!merged.coversAnyCapacity)
-    return ", because a property or a guard depends on how many there are";
+    return ", because the proof with merged messages depends on their number";
   return skipped.some(({ check }) => check === "finish")
     ? ", because a run may need more to finish, or may never finish"
     : ", because code that queries the network may throw there";
