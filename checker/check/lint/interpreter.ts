@@ -20,7 +20,7 @@ import { memoizeByObject } from "../../model/schema/memoize.ts";
 import { getDeclaredName } from "../../source/outline.ts";
 import { type CallSite, callFunction, callMethod, markAsStored } from "./built-ins.ts";
 import { DEFAULT_EXPORT, Modules } from "./modules.ts";
-import { Observations, type Operand } from "./observations.ts";
+import { Observations, type Operand, type TruthTest } from "./observations.ts";
 import { type Call, evaluateOnce, Scope } from "./scope.ts";
 import {
   type Caller,
@@ -183,7 +183,7 @@ export class Interpreter {
         return joinValues([node.consequent, node.alternate].map((x) => this.#evaluate(x, scope)));
       case "UnaryExpression": {
         const { operator, argument } = node;
-        if (operator === "!") this.#test(argument, scope);
+        if (operator === "!") this.#test(argument, scope, { isNegated: true });
         else if (operator === "delete") this.#assign(node, argument, operator, scope);
         else break;
         return createUnknown();
@@ -260,14 +260,14 @@ export class Interpreter {
   }
 
   /** Evaluates a condition. In `if (a && b)`, both `a` and `b` are used as truth values. */
-  #test(written: t.Node, scope: Scope, defaultsToZero = false): Value {
+  #test(written: t.Node, scope: Scope, use: Omit<TruthTest, keyof Operand> = {}): Value {
     const node = stripTypes(written);
     if (node.type === "LogicalExpression" && node.operator !== "??") {
       const left = this.#evaluateLeft(node, scope);
-      return joinValues([left, this.#test(node.right, scope, defaultsToZero)]);
+      return joinValues([left, this.#test(node.right, scope, { ...use, isNegated: false })]);
     }
     const value = this.#evaluate(node, scope);
-    this.#observe(scope).truthTests.push({ node, value, defaultsToZero });
+    this.#observe(scope).truthTests.push({ node, value, ...use });
     return value;
   }
 
@@ -275,7 +275,7 @@ export class Interpreter {
     const { operator, left, right } = node;
     if (operator === "??") return this.#evaluate(left, scope);
     const isZero = right.type === "NumericLiteral" && right.value === 0;
-    return this.#test(left, scope, operator.startsWith("||") && isZero);
+    return this.#test(left, scope, { defaultsToZero: operator.startsWith("||") && isZero });
   }
 
   #evaluateOperator(node: t.BinaryExpression, scope: Scope): void {

@@ -40,6 +40,8 @@ export interface KeyListing {
 
 /** A value that is used as a condition. */
 export interface TruthTest extends Operand {
+  /** Set for `!value`. */
+  readonly isNegated?: boolean;
   /** Set for `value || 0`. */
   readonly defaultsToZero?: boolean;
   /** Set for `items.filter(Boolean)`. The node is then the call, and the value is an item. */

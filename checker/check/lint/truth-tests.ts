@@ -17,12 +17,12 @@ export const findTruthTestsOfZero = ({ truthTests }: Observations): Mistake[] =>
   });
 
 const describeTruthTest = (test: TruthTest): string | undefined => {
-  const { node, value, defaultsToZero, isOfItems } = test;
+  const { node, value, defaultsToZero, isNegated, isOfItems } = test;
   if (value.kind !== "typed") return undefined;
   const missing = value.schemas.some(isNullable) ? "null" : "undefined";
   const [subject, fix] = isOfItems
     ? [`each item of ${quote(node)}`, `(item) => item !== ${missing}`]
-    : [quote(node), `${quote(node)} !== ${missing}`];
+    : [quote(node), `${quote(node)} ${isNegated ? "===" : "!=="} ${missing}`];
   if (hasType(value, isId))
     return `${subject} is used as a truth value, but the first id is 0, which is false. Write ${fix}, or ?? for a default.`;
   // `count || 0` gives the same for 0 and for null.

@@ -24,6 +24,8 @@ import type { Discarded, Mistake, Observations } from "./observations.ts";
 
 const COPYING_METHOD = /^(concat|filter|flat|map|slice|toReversed|toSorted|toSpliced|with)$/;
 const EDITING_METHOD = /^(add|clear|delete|fill|pop|push|reverse|set|shift|sort|splice|unshift)$/;
+/** These return their own object, or an iterator that sees its later changes. */
+const SHARING_METHOD = /^(add|entries|fill|keys|reverse|set|sort|values)$/;
 const SHALLOW_COPIER = /^(Array\.from|Object\.(entries|fromEntries|keys|values))$/;
 const DEEP_COPIER = /^(structuredClone|JSON\.parse)$/;
 /** A database returns copies of its rows. */
@@ -166,7 +168,10 @@ const holdsNewObject = (
   };
   const mayBeHandedOn = (use: Ancestry) => {
     const { ancestry, depth } = followMembers(use);
-    return use[0].start! < write.end! && depth <= path.length && !isOnlyTested(ancestry);
+    const isShared = depth === path.length + 1 && SHARING_METHOD.test(getMemberName(ancestry[0]));
+    return (
+      use[0].start! < write.end! && (isShared || (depth <= path.length && !isOnlyTested(ancestry)))
+    );
   };
   return (
     initializer !== undefined &&

@@ -189,7 +189,7 @@ describe("strings that are no value of the type", () => {
 
 describe("ids as truth values", () => {
   testInvariants([
-    ["!s.owner", "s.owner !== null"],
+    ["!s.owner", "s.owner === null"],
     ["Node.values.find((n) => s.log[n].length > 0) ? true : false", "!== undefined"],
     ["(s.owner ?? Node.values[0]) === s.target && !s.files.a", undefined],
   ]);
@@ -245,14 +245,14 @@ describe("writes outside the state", () => {
 describe("a truth test of a number that may be missing", () => {
   const ZERO = "0 counts as missing";
   testInvariants([
-    ["!s.cached || s.cached === s.count", "Write s.cached !== null"],
+    ["!s.cached || s.cached === s.count", "Write s.cached === null"],
     ["(s.count > 0 && s.cached ? 1 : 2) === 1", ZERO],
     ["(s.cached || 1) === 1", ZERO],
     ["Boolean(s.cached)", ZERO],
     ["{ const { cached } = s; while (cached) return true; }", ZERO],
     ["!s.prices.a", ZERO],
-    ["!s.prices.get('a')", "!== undefined"],
-    ["!s.queue.find((n) => n < 1)", "!== undefined"],
+    ["!s.prices.get('a')", "=== undefined"],
+    ["!s.queue.find((n) => n < 1)", "=== undefined"],
     ["Object.values(s.prices).filter(Boolean).length < 2", "(item) => item !== null"],
     ["isEmpty(s.cached)", `helper: ${ZERO}`, "const isEmpty = (value) => !value;"],
     ["{ if (s.count > 0 && s.owner) return true; }", "the first id is 0"],
@@ -298,6 +298,7 @@ describe("a write that nothing reads", () => {
     ["let n = s.count; for (;;) { n++; if (s.count) break; return; } s.count = n", undefined],
     ["let n = s.count; if ((n++, true)) s.count = n", undefined],
     ["let i = 0; s.queue[i] = 1; i++; s.queue[i] = 0; i++", undefined],
+    ["const all = [...s.queue], sorted = all.sort(); all.pop(); s.queue = sorted", undefined],
     ["s.rows.map((row) => { row.cents = 0; })", undefined],
     ["Rows.filter(s)", undefined, "const Rows = { filter(s) { s.rows = []; } };"],
     ["const row = first(s); row.cents = 1", undefined, "const first = (s) => s.rows[0];"],
