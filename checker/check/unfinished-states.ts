@@ -124,15 +124,22 @@ function* examineTries(
   const tries = new VainTries(model, goal);
   const first = canFinish.indexOf(0);
   if (first < 0) return {};
-  for (const [i, state] of (yield* listEmptiestFirst(searched, canFinish)).entries()) {
-    if (tries.isOutOfWork) break;
-    if (i % STATES_BETWEEN_PAUSES === 0) yield 0;
-    if (search.evaluateAt(state, tries.isNearBound)) continue;
-    const run = search.traceTo(state);
-    const { isStuck, reason } = tries.examine(run, true);
-    if (isStuck) return { stuckRun: run, isShortest: state === first };
-    if (reason !== undefined) return { openReason: reason };
-    yield 0;
+  const states = yield* listEmptiestFirst(searched, canFinish);
+  const examined = new Set<number>();
+  // The work is limited, so the states that have used one try come last.
+  for (const ignoresFirstTry of [false, true]) {
+    for (const state of states) {
+      if (tries.isOutOfWork) return {};
+      if (state % STATES_BETWEEN_PAUSES === 0) yield 0;
+      const isNearBound = (s: unknown) => tries.isNearBound(s, ignoresFirstTry);
+      if (examined.has(state) || search.evaluateAt(state, isNearBound)) continue;
+      examined.add(state);
+      const run = search.traceTo(state);
+      const { isStuck, reason } = tries.examine(run, true);
+      if (isStuck) return { stuckRun: run, isShortest: state === first };
+      if (reason !== undefined) return { openReason: reason };
+      yield 0;
+    }
   }
   return {};
 }

@@ -67,7 +67,7 @@ export class VainTries {
   readonly #model: Model;
   readonly #goal: Goal;
   /** For each count, a value at which some of its tries are spent. */
-  readonly #spent: (Count & { readonly value: number })[] = [];
+  readonly #spent: (Count & { readonly value: number; readonly isFirstTry: boolean })[] = [];
   #expansions = 0;
 
   constructor(model: Model, goal: Goal) {
@@ -79,9 +79,16 @@ export class VainTries {
     return this.#expansions >= MAX_EXPANSIONS;
   }
 
-  /** A quick test of whether the state is as near to a bound as one that was examined before. */
-  readonly isNearBound = (state: Untyped): boolean =>
-    this.#spent.some(({ read, direction, value }) => direction * (read(state) - value) >= 0);
+  /**
+   * A quick test of whether the state is as near to a bound as one that was examined before. Whether a
+   * single try counts depends on the run that made it, so `ignoresFirstTry` lets such a state pass.
+   */
+  isNearBound(state: Untyped, ignoresFirstTry = false): boolean {
+    return this.#spent.some(
+      ({ read, direction, value, isFirstTry }) =>
+        direction * (read(state) - value) >= (isFirstTry && ignoresFirstTry ? 1 : 0),
+    );
+  }
 
   /**
    * Whether a run that starts with `initial` may spend all its tries in vain from `state` on. It is for a
@@ -127,7 +134,10 @@ export class VainTries {
       };
       const spent = (used.length > 0 ? used : counts).filter(isSpent);
       // Of several numbers that the step changes, it is not known which one the bound limits.
-      if (spent.length > 0) this.#spent.push({ ...spent[0], value: spent[0].read(start) });
+      for (const count of spent.slice(0, 1)) {
+        const isFirstTry = getUse(count, initial, start) === 1;
+        this.#spent.push({ ...count, value: count.read(start), isFirstTry });
+      }
       repeated ??= name;
       return used.length > 0 && spent.length === 0;
     };

@@ -213,6 +213,53 @@ describe.each(ENGINES)("with the %s engine, a client", (engine) => {
   });
 });
 
+/** `start` makes the first try of a call that is never answered. A correct `ping` needs two tries. */
+const pingsAndCalls = () =>
+  spec({
+    name: "pings-and-calls",
+    state: {
+      phase: oneOf("new", "ready", "calling", "done"),
+      pings: range(0, 2),
+      tries: range(0, 3),
+    },
+    init: { phase: "new", pings: 0, tries: 0 },
+    actions: {
+      ping: {
+        guard: (s) => s.phase === "new",
+        effect: (s) => {
+          s.tries++;
+          if (s.pings === 1) s.phase = "done";
+          s.pings = Math.min(1, s.pings + 1);
+        },
+      },
+      reset: {
+        role: "fault",
+        guard: (s) => s.phase === "new",
+        effect: (s) => void (s.pings = 0),
+      },
+      prepare: {
+        guard: (s) => s.phase === "new" && s.tries === 0,
+        effect: (s) => void (s.phase = "ready"),
+      },
+      start: {
+        guard: (s) => s.phase === "ready",
+        effect: (s) => {
+          s.phase = "calling";
+          s.tries++;
+        },
+      },
+      cancel: { guard: (s) => s.phase === "ready", effect: (s) => void (s.phase = "done") },
+      retry: { guard: (s) => s.phase === "calling", effect: (s) => void s.tries++ },
+    },
+    terminal: (s) => s.phase === "done",
+  });
+
+test("retries in vain are found although another action has made the first try", async () => {
+  const subject = instance(pingsAndCalls, {}, { within: (s) => s.tries <= 2 });
+  const { message } = await checkWithoutAudits(subject, {});
+  expect(message).toContain("after prepare, start, no run finishes within the bounds");
+});
+
 const countedCalls = ({ needs }: { needs: number }) =>
   spec({
     name: "counted-calls",

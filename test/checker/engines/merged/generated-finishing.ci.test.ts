@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../../checker/check/check.ts";
 import { type Result, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { applyRoom } from "../../../../checker/model/definition/network-room.ts";
 import { stateFromJson } from "../../../../checker/model/semantics/json.ts";
 import {
   getFinishingGoal,
@@ -32,6 +33,8 @@ const canGoOn = (seed: number, { violations }: Result): boolean => {
 };
 
 const classify = (result: Result): string => {
+  if (result.message?.includes("If no number of tries would help")) return "in vain";
+  if (result.message?.includes("needs more messages in flight")) return "needs room";
   if (result.verdict !== "verified") return result.verdict;
   if (result.merged?.finishing === "atBound") return "atBound";
   return listSkippedMessages(result, "finish").length > 0 ? "skipped" : "proved";
@@ -39,14 +42,15 @@ const classify = (result: Result): string => {
 
 /**
  * What the exact search may say after each outcome of merging. Only the exact search is held to `atMost`,
- * so it may skip a proof that needs more room.
+ * so it may leave open a proof that needs more room. Each search spends only limited work on tries in vain,
+ * so it may skip what the other finds.
  */
 const COMPATIBLE: Record<string, readonly string[]> = {
-  proved: ["proved", "skipped"],
-  atBound: ["proved", "skipped"],
-  deadlocked: ["deadlocked", "incomplete"],
-  incomplete: ["deadlocked", "incomplete"],
-  skipped: ["proved", "skipped", "deadlocked", "incomplete"],
+  proved: ["proved", "skipped", "needs room"],
+  atBound: ["proved", "skipped", "needs room", "in vain"],
+  deadlocked: ["deadlocked", "needs room", "in vain"],
+  "in vain": ["deadlocked", "needs room", "in vain", "skipped"],
+  skipped: ["proved", "skipped", "deadlocked", "needs room", "in vain"],
 };
 
 const FEATURES = ["lossy", "reliable", "sent", "within", "allow", "once", "two messages"];
@@ -54,7 +58,7 @@ const WANTED = [
   ...FEATURES.flatMap((feature) => [`proved with ${feature}`, `deadlocked with ${feature}`]),
   "deadlocked with ordered",
   "atBound with within",
-  "incomplete with within",
+  "in vain with within",
 ];
 
 test("merging and the exact search agree on whether a generated protocol can finish", async () => {
@@ -62,7 +66,9 @@ test("merging and the exact search agree on whether a generated protocol can fin
   const listMissing = () => WANTED.filter((one) => !seen.has(one));
   const count = isLarge ? seedCount(600) : 100;
   for (const seed of listSeedsUntil(count, () => listMissing().length === 0)) {
-    const { features, protocol } = generateFinishing(seed, AT_MOST);
+    const { features, protocol: declared } = generateFinishing(seed, AT_MOST);
+    // With a fixed room, each check makes only the search of its own engine.
+    const protocol = applyRoom(declared, { size: AT_MOST, whenFull: "lose" });
     const merged = await checkWithoutAudits(protocol, { engine: "merged" });
     const exact = await checkWithoutAudits(protocol, { engine: "compiled", workers: 1 });
     const context = `seed ${seed}\n${resultText(merged)}\n${resultText(exact)}`;
