@@ -100,6 +100,7 @@ export const createBatchChoice = (simulation: Simulation, batch: readonly Messag
   return {
     id: `${id}+${others.length}`,
     text: `${text}, in one packet with ${others.length} more`,
+    isSocketPacket: first.socket !== undefined,
     actor,
     owner,
     at,

@@ -17,6 +17,11 @@ const EARLY_FIRINGS = 2;
 /** One of this many schedules repeats its faults. That is no multiple of the number of strategies. */
 const REPEATING_PERIOD = 4;
 const REPEAT_RATE = 0.8;
+/**
+ * Only one of this many schedules delivers several messages of a socket at once. Nothing can come
+ * between those, so races between two connections would otherwise be rare.
+ */
+const PACKET_PERIOD = 5;
 
 const isSameFault = (one: Choice, other: Choice): boolean =>
   one.fault === other.fault && one.actor === other.actor && one.owner === other.owner;
@@ -27,6 +32,7 @@ export class RandomPicker implements Picker {
   private readonly strategy: (typeof STRATEGIES)[number];
   private readonly faultRate: number;
   private readonly repeatsFaults: boolean;
+  private readonly deliversPackets: boolean;
   private lastFault: Choice | undefined;
   private readonly priorities = new Map<string | undefined, number>();
   private steps = 0;
@@ -39,6 +45,7 @@ export class RandomPicker implements Picker {
     this.random = createRandom(seed, index);
     this.strategy = STRATEGIES[index % STRATEGIES.length];
     this.repeatsFaults = index % REPEATING_PERIOD === 1;
+    this.deliversPackets = index % PACKET_PERIOD === 2;
     // From half a fault to 16 in a schedule, so that the budget is spent early in some and late in others.
     this.faultRate = Math.min(0.5, 2 ** (5 * this.random.fraction() - 1) / expectedSteps);
   }
@@ -51,9 +58,10 @@ export class RandomPicker implements Picker {
     const firings = choices.filter(({ early }) => early !== undefined);
     if (firings.length > 0 && this.random.fraction() < EARLY_FIRINGS / this.expectedSteps)
       return this.pickAny(firings);
-    const regular = choices.filter(
-      ({ fault, early }) => fault === undefined && early === undefined,
-    );
+    const steps = choices.filter(({ fault, early }) => fault === undefined && early === undefined);
+    const singles = steps.filter(({ isSocketPacket }) => !isSocketPacket);
+    // A slow step may hold back all the others.
+    const regular = this.deliversPackets || singles.length === 0 ? steps : singles;
     const highest = Math.max(...regular.map((choice) => this.getPriority(choice)));
     const choice = this.pickAny(regular.filter((each) => this.getPriority(each) === highest));
     if (this.strategy === "events") this.priorities.delete(choice.id);

@@ -52,11 +52,21 @@ const readPage = (page: Page): Promise<{ step: string; verb: string; text: strin
     }));
   })`);
 
-/** Two nodes send numbered messages, with and without a socket. Every schedule fails at its end. */
+/**
+ * Two nodes send numbered messages, with and without a socket. A schedule fails at its end if
+ * two have arrived in one packet.
+ */
 const runChatter = async (seed: number) => {
   const sent: string[] = [];
   const createMessage = () => `m${sent.push(`m${sent.length + 1}`)}`;
+  let hasPacket = false;
   const chat = (socket: NodeSocket) => {
+    let isInTurn = false;
+    socket.onmessage = () => {
+      hasPacket ||= isInTurn;
+      isInTurn = true;
+      queueMicrotask(() => (isInTurn = false));
+    };
     const sendTwo = () => [socket.send(createMessage()), socket.send(createMessage())];
     sendTwo();
     setTimeout(sendTwo, 10);
@@ -72,9 +82,10 @@ const runChatter = async (seed: number) => {
   const result = await exploreWithoutShrinking(
     scenario(async (world) => {
       sent.length = 0;
+      hasPacket = false;
       world.nodes({ names: ["client", "server"], start });
       await world.settled();
-      throw new Error("the end");
+      if (hasPacket) throw new Error("the end");
     }),
     { seed, faults: { lose: 1, duplicate: 1, disconnect: 1, late: 0 }, exhaustive: false },
   );
