@@ -5,9 +5,10 @@
 // order reduction, a search may not know. A second one then looks for a state in which a premise
 // holds, unless the run to a witness already has one.
 import { callSpec } from "../model/call-spec.ts";
-import type { Model } from "../model/definition/model.ts";
+import { hasFaultBound, type Model } from "../model/definition/model.ts";
 import { listEnabledProperties } from "../model/definition/properties.ts";
 import type { Untyped } from "../model/schema/schema.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { CheckOptions } from "../result.ts";
 import { UNKNOWN_PREMISE } from "../search/liveness/cases.ts";
@@ -17,6 +18,8 @@ import { restrictToSafety } from "./property-results.ts";
 import { runEngine } from "./run-engine.ts";
 import { namePremiseWitness } from "./symbolic-evidence.ts";
 import { decideVerdict } from "./verdict.ts";
+
+const MAX_STATES_BEYOND_FAULTS = 200_000;
 
 interface Premise {
   /** The name of its property. The cases of a `forEach` share one. */
@@ -40,7 +43,7 @@ export const checkPremises = async (
   if (premises.length === 0 || others.some((one) => isRecorded(one, run))) return evidence;
   if (holdsOnWayToWitness(others, evidence)) return evidence;
   const outcome = others.length === 0 ? "never" : await searchPremises(model, others, options);
-  if (outcome === "held") return evidence;
+  if (outcome === "held" || (await isRaisedBeyondFaults(model, premises, options))) return evidence;
 
   const names = [...new Set(premises.map(({ name }) => name))];
   const verdict = outcome === "never" ? "unwitnessed" : "incomplete";
@@ -104,6 +107,18 @@ const isRecorded = ({ isTrigger }: Premise, { evidence, details }: EngineRun): b
     ? !evidence.skipped.some(({ message }) => message.startsWith(UNKNOWN_PREMISE))
     : evidence.counts.engine === "symbolic" ||
       (evidence.strength !== undefined && details?.partialOrder === undefined);
+
+/** A `leadsTo` is also checked beyond `faultsWithin` and the counters, so its trigger may first hold there. */
+const isRaisedBeyondFaults = async (
+  model: Model,
+  premises: readonly Premise[],
+  options: CheckOptions,
+): Promise<boolean> => {
+  const triggers = premises.filter(({ isTrigger }) => isTrigger);
+  if (triggers.length === 0 || !hasFaultBound(model)) return false;
+  const limits = { ...options, engine: "compiled", states: MAX_STATES_BEYOND_FAULTS } as const;
+  return (await searchPremises(liftFaultBound(model), triggers, limits)) === "held";
+};
 
 /** States that no premise ever holds, so that the engine stops at the first that does. */
 const searchPremises = async (

@@ -211,6 +211,16 @@ describe("a declared latency", () => {
     expect(text).not.toContain('"strong"');
   });
 
+  test.each(["reference", "merged"] as const)("counts for the engine %s", async (engine) => {
+    const network = unordered({ between: oneOf("a", "b"), messages: { Note: {} }, atMost: 1 });
+    const changes = { state: { network }, init: { network: [] } };
+    const checkCall = async (timeout: number) =>
+      (await checkQuickly(createTimedInstance(call(3, timeout, changes)), { engine })).properties
+        .answered.verdict;
+    expect(await checkCall(2)).toBe("violated");
+    expect(await checkCall(4)).toBe("verified");
+  });
+
   test("counts beyond faultsWithin", async () => {
     const broken = await checkQuickly(createTimedInstance(withAttempts(call(3, 1)), FAULT_BOUND));
     expect(broken.properties.answered.verdict).toBe("incomplete");
