@@ -149,7 +149,7 @@ describe("a bound that hides no run which misses the goal", () => {
 
 describe("retries that pile up until a bound on the network cuts them off", () => {
   interface Design {
-    /** The broken server never listens again after a crash. */
+    /** After a crash, the broken server listens again only if someone asks it to, so it can finish, but need not. */
     readonly isBroken: boolean;
     readonly isLossy?: boolean;
     readonly edit?: "none" | "has";
@@ -183,7 +183,7 @@ describe("retries that pile up until a bound on the network cuts them off", () =
         },
         crash: { role: "fault", environment: true, effect: (s) => void (s.listens = false) },
         listen: {
-          when: !isBroken,
+          ...(isBroken && { role: "request" as const }),
           guard: (s) => !s.listens,
           effect: (s) => void (s.listens = true),
         },
