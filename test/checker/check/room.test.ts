@@ -221,6 +221,30 @@ describe("a network with assumeRoom", () => {
   });
 });
 
+test("a limited search has room for one broadcast, and no more than it needs", async () => {
+  const getSize = async (receivers: number) => {
+    const broadcasting = () => {
+      const Node = range(1, receivers);
+      const network = unordered({ messages: { Ping: { from: oneOf("a"), to: Node } } });
+      return spec({
+        name: "broadcasting",
+        state: { network },
+        init: { network: [] },
+        actions: {
+          ping: {
+            effect: (s) => {
+              for (const to of Node.values) s.network.send({ type: "Ping", from: "a", to });
+            },
+          },
+          lose: loses(network),
+        },
+      });
+    };
+    return (await expectVerdict(instance(broadcasting, {}), "verified")).room?.size;
+  };
+  expect([await getSize(3), await getSize(5)]).toEqual([4, 8]);
+});
+
 test.each([{}, ASSUMED])("symmetry accepts a broadcast, but no bias, with %o", async (limits) => {
   await expectVerdict(instance(greetings, { limits }), "verified", { symmetry: true });
   const biased = await check(instance(greetings, { limits, isBiased: true }), { symmetry: true });

@@ -177,7 +177,7 @@ describe("a full network", () => {
       "incomplete",
     ]);
     if (ENGINES.indexOf(options) < 3)
-      expect(resultText(result)).toMatch(/assumeRoom: true,\n.*wrong for a real mailbox/);
+      expect(resultText(result)).toMatch(/remove whenFull from net\n.*wrong for a real mailbox/);
   });
 
   test("an exact search that needs the proof keeps its counts and coverage, and skips nothing", async () => {
