@@ -3,10 +3,9 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import type { Read } from "../../specs/language/types/type.ts";
-import { buildModel } from "../model/definition/build-model.ts";
 import { AMPLE_ROOM, applyRoom } from "../model/definition/network-room.ts";
 import type { Json, Trace } from "../result.ts";
-import { Walker } from "../trace/walker.ts";
+import { buildWalkModel, Walker } from "../trace/walker.ts";
 
 /** An argument in JSON form: an id is its name (`"node1"`), and a message is a JSON object. */
 type NamedValue<V> = V extends symbol
@@ -86,6 +85,6 @@ export const walk = <D extends AnySpec>(
   options: { readonly initial?: number } = {},
 ): Walk<D> =>
   new Walker(
-    buildModel(applyRoom(instance, AMPLE_ROOM), undefined, false),
+    buildWalkModel(applyRoom(instance, AMPLE_ROOM)),
     options.initial ?? 0,
   ) as unknown as Walk<D>;

@@ -1,8 +1,11 @@
 // Steps through a model by hand, for `walk`, `quorate explore` and imported runs.
 
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { withRaisedCounters } from "../../specs/language/types/raised-counters.ts";
 import { getAudit } from "../model/audit/spec-audit.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import {
   type Arguments,
   addOmittedArguments,
@@ -10,9 +13,11 @@ import {
   type ModelAction,
 } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
+import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/property-evaluator.ts";
 import { buildState } from "../model/state/build-state.ts";
+import { listRisingCounters } from "../model/state/counters.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, Trace } from "../result.ts";
 import {
@@ -25,6 +30,12 @@ import { buildTraceHeader, toTraceSteps } from "./build-trace.ts";
 import { endsAsClaimed } from "./confirm-trace.ts";
 import { explainDeadlock, explainViolation } from "./explain/explain-violation.ts";
 import type { RunStep, SpecRun } from "./reconstruct-run.ts";
+
+/** Returns the model for a walk by hand. Only a search has to stop at the bound of a counter. */
+export const buildWalkModel = (instance: Instance<AnySpec>): Model => {
+  const model = buildModel(instance, undefined, false);
+  return listRisingCounters(model.variables).length > 0 ? liftFaultBound(model) : model;
+};
 
 /** A run that grows and shrinks one step at a time. `walk` adds the types of a spec to it. */
 export class Walker {
@@ -71,6 +82,10 @@ export class Walker {
 
   /** Throws if an action has a mistake that JavaScript hides, such as a truth test of an id. */
   #listSteps(actions: readonly ModelAction[]): StepOptions {
+    return withRaisedCounters(() => this.#listAuditedSteps(actions));
+  }
+
+  #listAuditedSteps(actions: readonly ModelAction[]): StepOptions {
     const steps = listSteps(this.model, this.#evaluator, this.state, actions);
     const audit = getAudit(this.model);
     const getState = () => this.state;
@@ -93,7 +108,7 @@ export class Walker {
   }
 
   take(name: string, args?: Arguments): this {
-    return this.choose(this.#findStep(name, args));
+    return this.choose(withRaisedCounters(() => this.#findStep(name, args)));
   }
 
   /** Takes one of the currently enabled steps. */
@@ -115,15 +130,21 @@ export class Walker {
   }
 
   violated(): readonly string[] {
-    return [...new Set(this.#findViolations().map(({ property }) => property))];
+    return [
+      ...new Set(withRaisedCounters(() => this.#findViolations()).map(({ property }) => property)),
+    ];
   }
 
   trace(): Trace {
-    return {
+    const isBeyondCounters = listRisingCounters(this.model.variables).some(
+      ({ readHighest, bound }) => this.#steps.some(({ after }) => readHighest(after) > bound),
+    );
+    return withRaisedCounters(() => ({
       ...buildTraceHeader(this.model),
       ...this.#describeEnd(),
       steps: toTraceSteps(this.model, this.run),
-    };
+      ...(isBeyondCounters && { beyondCounters: true }),
+    }));
   }
 
   get run(): SpecRun {

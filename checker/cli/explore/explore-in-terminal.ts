@@ -3,7 +3,6 @@
 
 import { createInterface } from "node:readline";
 import { print } from "../../../impl/cli/output.ts";
-import { buildModel } from "../../model/definition/build-model.ts";
 import { describeDisabledSteps } from "../../report/disabled-steps.ts";
 import { evaluateExpression } from "../../report/page/evaluate.ts";
 import { buildExpressionScope } from "../../report/page/explore-page.ts";
@@ -16,7 +15,7 @@ import { createOriginalTextFinder } from "../../source/original-text.ts";
 import { findInstanceModule } from "../../source/spec-location.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { followRoute, type Route } from "../../trace/route.ts";
-import { Walker } from "../../trace/walker.ts";
+import { buildWalkModel, Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
 interface Terminal {
@@ -32,7 +31,7 @@ export const exploreInTerminal = async (
   route: Route,
   { input, output }: Terminal,
 ): Promise<number> => {
-  const walker = new Walker(buildModel(instance, undefined, false), route.from);
+  const walker = new Walker(buildWalkModel(instance), route.from);
   followRoute(walker, route.run);
   const printLines = (...lines: readonly string[]) =>
     print(`${lines.map(escapeControlCharacters).join("\n")}\n`, output);

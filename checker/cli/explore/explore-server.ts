@@ -1,13 +1,13 @@
 // The HTTP server of `quorate explore`. The URL contains every step taken, so the server is
 // stateless.
+
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { buildModel } from "../../model/definition/build-model.ts";
 import { renderExplorePage } from "../../report/page/explore-page.ts";
 import { createPageSources } from "../../report/page/trace-data.ts";
 import { followRoute } from "../../trace/route.ts";
-import { Walker } from "../../trace/walker.ts";
+import { buildWalkModel, Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
 /** The URL path of an instance, such as `/two-phase-commit/3`. A mutant's name is appended. */
@@ -94,7 +94,7 @@ const renderPage = (
     query.split("&").map((part) => [part.split("=")[0], part.split("=")[1] ?? ""]),
   );
   const from = Number(params.get("from") ?? 0);
-  const walker = new Walker(buildModel(instance, undefined, false), from);
+  const walker = new Walker(buildWalkModel(instance), from);
   const { taken, error } = followRoute(walker, params.get("run") ?? "");
   const base = getInstancePath(instance);
   const others = instances

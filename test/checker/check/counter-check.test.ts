@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
-import { assertAvoids, assertBreaks, resultText } from "../../../checker/index.ts";
+import { assertAvoids, assertBreaks, resultText, walk } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { buildTraceData, NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import {
@@ -113,6 +113,14 @@ describe("a limit above the bound of a counter", () => {
     assertBreaks(broken, run);
     expect(() => assertAvoids(broken, run)).toThrow("deliveredHasArrived");
     assertAvoids(instance(mail, { limit: 12 }), run);
+  });
+
+  test("can be reached by hand", () => {
+    const broken = instance(mail, { limit: 12, status: "delivered" });
+    const run = walk(broken);
+    for (let tries = 0; tries < 12; tries++) run.take("bounce");
+    expect(run.violated()).toEqual(["deliveredHasArrived"]);
+    expect(replay(run.trace(), broken).confirmed).toBe(true);
   });
 
   test("is found in a spec with instants", async () => {
