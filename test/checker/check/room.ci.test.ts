@@ -181,7 +181,9 @@ describe("a network with assumeRoom", () => {
 
   test.each(["reference", "compiled", "merged"] as const)(
     "hides no message from the %s engine",
-    (engine) => expectVerdict(instance(upload, tooMany), "violated", { engine }),
+    async (engine) => {
+      await expectVerdict(instance(upload, tooMany), "violated", { engine });
+    },
   );
 
   test("hides no copy of a retry from a spec that cannot be merged", async () => {
