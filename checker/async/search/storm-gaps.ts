@@ -12,7 +12,9 @@ const describeTimer = ({ delayMs, at }: UnfiredTimer): string =>
 export const listStormGaps = ({ storms }: Exploration): string[] => {
   const { count, undecided, maxWaitMs, isEnabled } = storms;
   if (!isEnabled)
-    return ["long outages and waits, and timers after the end (see the option storms)"];
+    return [
+      "long outages and waits, and timers after the end (see the option storms, which needs randomSchedules)",
+    ];
   const gaps: string[] = [];
   if (maxWaitMs === 0) {
     const timers = storms.timers.list().map(describeTimer);

@@ -89,7 +89,7 @@ interface Setup extends Constants {
   readonly backoff?: "timer" | "date";
   readonly hasHeartbeat?: boolean;
   /** How the server forgets a job after a day. */
-  readonly expiry?: "timer" | "unreferenced timer" | "date" | "harmless timer";
+  readonly expiry?: "timer" | "rare timer" | "unreferenced timer" | "date" | "harmless timer";
   /** The server writes only so many jobs of a batch. */
   readonly batchSize?: number;
   /** What the client throws on its tenth try. */
@@ -137,7 +137,7 @@ const startServer = async ({ send, store }: NodeContext, setup: Setup, clients: 
     runs[name] = runs[name] > 0 && hasExpired ? 2 : 1;
     ranAtMs.set(name, Date.now());
     send(name, { type: "Done" });
-    if (!expiry?.endsWith("timer")) return;
+    if (!expiry?.endsWith("timer") || (expiry === "rare timer" && Math.random() > 0.1)) return;
     const timer = setTimeout(() => (runs[name] = expiry === "harmless timer" ? 1 : 0), DAY_MS);
     if (expiry === "unreferenced timer") timer.unref();
   };
@@ -245,6 +245,13 @@ describe("a key that expires after a day", () => {
     { expiry: "date", options: { faults: { duplicate: 1, late: 1 } } },
   ])("breaks a design without expiry: %j", async (setup) => {
     expect((await expectCaughtByStorm(setup)).message).toMatch(/does not allow this step/);
+  });
+
+  test("is found although no random storm sets its timer", async () => {
+    const options = { randomSchedules: 40, storms: 1 };
+    const result = await run({ expiry: "rare timer", options });
+    // The storm that fails is the second one, which repeats the schedule that has set the timer.
+    expect([result.verdict, result.schedules]).toEqual(["violated", 42]);
   });
 
   test("gets a short trace, the shortest wait, and advice", async () => {
