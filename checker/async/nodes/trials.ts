@@ -38,6 +38,10 @@ export class Trials implements StormGuide {
     for (const name of names) this.#owners.set(name, name).set(getStoreName(name), name);
   }
 
+  hasBegun(): boolean {
+    return this.link.hasBegun;
+  }
+
   nameTrial({ text, actor, fault }: Choice): string {
     // The clock strikes all nodes, but only one in the middle of a step is of special interest.
     const [busyNode] = this.arrivals.keys();

@@ -40,6 +40,8 @@ export const readWaitMs = (id: string): number | undefined => {
 
 /** What the nodes tell a picker about the choices. */
 export interface StormGuide {
+  /** Whether the design follows the nodes yet. Until then it cannot say whether it allows a wait. */
+  hasBegun(): boolean;
   /** Names the kind of a choice, with the situation of the node that it strikes. */
   nameTrial(choice: Choice): string;
   /** Names the situation in which a long wait would begin now. */

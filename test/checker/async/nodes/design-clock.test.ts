@@ -239,3 +239,54 @@ test("code that breaks the tick's guard without a pause is inconclusive", async 
   expect(verdict, text).toBe("incomplete");
   expect(text).toContain("time passes until 1001 ms, but the guard of tick");
 });
+
+/** The design assumes that a heartbeat comes every second, so no storm may skip ahead. */
+const heartbeats = () => {
+  const messages = { Beat: { from: oneOf("client"), to: oneOf("server") } };
+  const network = unordered({ messages, atMost: 2 });
+  return spec({
+    name: "heartbeats",
+    state: { now: instant, until: instant, network },
+    init: { now: 0, until: 1_000, network: [] },
+    actions: {
+      tick: { clock: true, guard: (s) => s.now < s.until, effect: (s) => void s.now++ },
+      beat: { effect: (s) => s.network.send({ type: "Beat", from: "client", to: "server" }) },
+      hear: {
+        params: { m: network.any("Beat") },
+        effect: (s, { m }) => {
+          s.network.consume(m);
+          s.until = s.now + 1_000;
+        },
+      },
+    },
+  });
+};
+
+test.each([
+  [20_000, "tested", /no violation/],
+  [86_400_000, "incomplete", /^the timer of 86400000 ms at .*design-clock.* never fires/],
+])("a timer of %i ms that no storm may skip to gives %s", async (delayMs, verdict, message) => {
+  const target = scenario(async (world) => {
+    world.nodes({
+      names: ["server", "client"],
+      design: { spec: heartbeats },
+      start({ name, send }) {
+        if (name === "client") {
+          setInterval(() => send("server", { type: "Beat" }), 900);
+          return { view: () => ({}) };
+        }
+        let until = Date.now() + 1_000;
+        setTimeout(() => {}, delayMs);
+        return { receive: () => void (until = Date.now() + 1_000), view: () => ({ until }) };
+      },
+    });
+    await world.settled(2_000);
+  });
+  const result = await exploreWithoutShrinking(target, {
+    randomSchedules: 2,
+    slowSchedules: 0,
+    storms: 10,
+    steps: 100,
+  });
+  expect([result.verdict, result.message]).toEqual([verdict, expect.stringMatching(message)]);
+});

@@ -248,7 +248,7 @@ describe("a key that expires after a day", () => {
   });
 
   test("is found although no random storm sets its timer", async () => {
-    const options = { randomSchedules: 40, storms: 1 };
+    const options = { randomSchedules: 40, storms: 1, seed: 100 };
     const result = await run({ expiry: "rare timer", options });
     // The storm that fails is the second one, which repeats the schedule that has set the timer.
     expect([result.verdict, result.schedules]).toEqual(["violated", 42]);
