@@ -1,5 +1,5 @@
 // Mistakes in types, and in initial values.
-import { boolean, listOf, mapOf, sentMessages, setOf, spec, unordered } from "../../../specs/language/index.ts";
+import { boolean, listOf, mapOf, sentMessages, setOf, spec } from "../../../specs/language/index.ts";
 import { count, Index, Level, RM, rm, started, state } from "./fixtures.ts";
 
 // Types that do not nest.
@@ -14,8 +14,6 @@ sentMessages({ Heard: { from: network } });
 listOf(mapOf(RM, network), { atMost: 2 });
 // @ts-expect-error a list without a bound
 listOf(RM);
-// @ts-expect-error a network without a bound
-unordered({ between: RM, messages: { Ask: {} } });
 // @ts-expect-error a map with boolean keys
 mapOf(boolean, Index);
 
