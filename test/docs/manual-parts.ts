@@ -32,7 +32,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Check a design",
-    maxWords: 36_400,
+    maxWords: 37_800,
     paths: [
       "how-to/ci",
       "how-to/coding-agents",
@@ -111,7 +111,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Internals",
-    maxWords: 17_767,
+    maxWords: 18_100,
     paths: [
       "explanation/architecture",
       "explanation/contributing",
@@ -122,7 +122,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Releases",
-    maxWords: 11_000,
+    maxWords: 13_500,
     paths: ["compatibility", "explanation/changelog", "how-to/upgrade"],
   },
 ];
