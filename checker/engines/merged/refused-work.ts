@@ -36,15 +36,18 @@ export function* mayRefuseWork(
   const builder = new GraphBuilder([]);
   const endless = new Set<number>();
   for (let state = 0; state < merged.table.count; state++) {
+    const isIdleHere = isIdle(state);
     merged.visitSteps(state, (target, instance) => {
       const { action, step, messages } = instance;
       if (!labelOf.has(instance)) labelOf.set(instance, labels.intern(action, step.args));
       const label = labelOf.get(instance)!;
-      const isRequest = classifyStep(model, labels.steps[label]) === "request";
+      const kind = classifyStep(model, labels.steps[label]);
+      const isRequest = kind === "request";
       // No message is in flight in an idle state, so a loop cannot begin there with a receipt.
       if (target === state && messages.length > 0 && !isRequest) return;
       const isCut = !merged.isWithinBounds(target);
-      if (isCut && isRequest) endless.add(action);
+      if (isCut && (isRequest || (kind === "own" && messages.length === 0 && isIdleHere)))
+        endless.add(action);
       builder.addEdge(isCut ? CUT : target, label);
     });
     builder.endState();

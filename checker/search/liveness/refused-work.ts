@@ -8,6 +8,7 @@
 import { tryPredicate } from "../../model/call-spec.ts";
 import { isOpen, omitIdleStates } from "../../model/definition/idle.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
+import { isRequest } from "../../model/definition/roles.ts";
 import { canProtocolAct, isWaitingForClock } from "../../model/semantics/clocks.ts";
 import { mayBeProgress } from "../../model/semantics/progress.ts";
 import type { Finding } from "../search.ts";
@@ -27,7 +28,7 @@ export function* findRefusedWork(explored: ExploredGraph): Generator<number, Fin
 
   const { bytes } = explored;
   const endless = yield* mapProgress(findEndlessActions(model, work), () => bytes);
-  for (const action of listCutRequests(explored, work.graph))
+  for (const action of listCutWork(explored, work.graph))
     if (!endless.has(action) && (yield* isCutForGood(explored, work, action))) endless.add(action);
 
   const canTake = new Map<number, Uint8Array>();
@@ -111,13 +112,15 @@ const markStatesThatEnable = (
   return markStatesThatReach(omitFaults(explored, graph), isEnabled, { acceptsCut: true });
 };
 
-const listCutRequests = ({ model, labels }: ExploredGraph, graph: StateGraph): Set<number> => {
+const listCutWork = ({ model, labels }: ExploredGraph, graph: StateGraph): Set<number> => {
   const cut = new Set<number>();
   for (let edge = 0; edge < graph.targets.length; edge++)
     if (graph.targets[edge] === CUT) cut.add(graph.labels[edge]);
   const steps = [...cut].map((label) => labels.steps[label]);
   return new Set(
-    steps.flatMap((step) => (classifyStep(model, step) === "request" ? step.action : [])),
+    steps.flatMap((step) =>
+      ["request", "own"].includes(classifyStep(model, step)) ? step.action : [],
+    ),
   );
 };
 
@@ -127,9 +130,10 @@ const listCutRequests = ({ model, labels }: ExploredGraph, graph: StateGraph): S
  */
 function* isCutForGood(
   explored: ExploredGraph,
-  { graph, steps }: WorkGraph,
+  { graph, steps, isIdle }: WorkGraph,
   action: number,
 ): Generator<number, boolean> {
+  const { model } = explored;
   const { states, offsets, targets, labels } = graph;
   const isAction = selectAction(explored, action);
   const isTaken = (state: number): boolean => {
@@ -140,13 +144,14 @@ function* isCutForGood(
   const canTake = yield* markStatesThatReach(omitFaults(explored, graph), isTaken, {
     acceptsCut: false,
   });
-  const isCalm = steps.map(
-    (step) => !["fault", "timeout"].includes(classifyStep(explored.model, step)),
-  );
+  const isCalm = steps.map((step) => !["fault", "timeout"].includes(classifyStep(model, step)));
   // A set's iterator also visits the members that are added during the loop.
   const reached = new Set(graph.initial.filter((state) => state < states));
   for (const state of reached) {
-    if (canTake[state] === 0 && hasLabel(graph, state, isAction)) return true;
+    const isCut = canTake[state] === 0 && hasLabel(graph, state, isAction);
+    // A step of the design is new work only if nothing is owed.
+    if (isCut && (isRequest(model.spec.actions[model.actions[action].name]) || isIdle(state)))
+      return true;
     for (let edge = offsets[state]; edge < offsets[state + 1]; edge++)
       if (isCalm[labels[edge]] && targets[edge] !== CUT && targets[edge] < states)
         reached.add(targets[edge]);

@@ -8,6 +8,7 @@ import {
   boolean,
   counter,
   eventually,
+  eventuallyAlways,
   forEach,
   ids,
   instance,
@@ -254,6 +255,7 @@ describe("a service that stops taking work which could come forever", () => {
     ["a request that a counter cuts off", { numbers: true }],
     ["a request beside another that goes on", { probes: true }],
     ["a client that is not marked as a request", { asks: false }],
+    ["such a client that a counter cuts off", { asks: false, numbers: true }],
   ] as const)("is deadlocked for %s, and its twin is verified", async ([, constants]) => {
     const broken = instance(limiter, constants);
     const result = await check(broken);
@@ -335,6 +337,41 @@ describe("a service that stops taking work which could come forever", () => {
       });
     const result = await check(instance(timed, {}));
     expect(result.verdict, resultText(result)).toBe(verdict);
+  });
+});
+
+describe("a spec whose work comes from faults", () => {
+  const failover = ({ elects = true, isOnce = false }) =>
+    spec({
+      name: "failover",
+      state: { hasLeader: boolean, hasFailed: boolean },
+      init: { hasLeader: false, hasFailed: false },
+      actions: {
+        elect: {
+          guard: (s) => !s.hasLeader && (elects || !s.hasFailed),
+          effect: (s) => void (s.hasLeader = true),
+        },
+        crash: {
+          role: "fault",
+          guard: (s) => s.hasLeader,
+          effect: (s) => {
+            s.hasLeader = false;
+            s.hasFailed = true;
+          },
+        },
+      },
+      assumeProgress: true,
+      liveness: { leads: (isOnce ? eventually : eventuallyAlways)((s) => s.hasLeader) },
+    });
+
+  test("may settle, but not with its goal open", async () => {
+    expect((await check(instance(failover, {}))).verdict).toBe("verified");
+    const broken = await check(instance(failover, { elects: false }));
+    expect(resultText(broken)).toContain("but the goal leads is open");
+  });
+
+  test("needs terminal if its only goal is met once and for all", async () => {
+    expect((await check(instance(failover, { isOnce: true }))).verdict).toBe("deadlocked");
   });
 });
 
