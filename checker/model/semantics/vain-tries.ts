@@ -121,8 +121,12 @@ export class VainTries {
     wasTaken: (action: string) => boolean,
   ): { outcome: OpenOutcome; repeated: string | undefined } {
     let repeated: string | undefined;
+    let isWaiting = false;
     const hasUsedAllTries = (stopped: StoppedStep): boolean => {
-      const { name } = stopped.action;
+      const { name, clock } = stopped.action;
+      // A tick is no try. The design may be waiting for a time beyond the bound (clocks.ts).
+      isWaiting ||= clock === true;
+      if (clock) return true;
       const counts = listCounts(this.#model, stopped);
       const getUse = ({ read, direction }: Count, from: PlainState, to: PlainState) =>
         direction * (read(to) - read(from));
@@ -144,6 +148,6 @@ export class VainTries {
     const runs = new OpenRuns(this.#model, this.#goal, start);
     const outcome = runs.search(hasUsedAllTries);
     this.#expansions += runs.expansions;
-    return { outcome, repeated };
+    return { outcome: isWaiting && repeated === undefined ? "mayArrive" : outcome, repeated };
   }
 }

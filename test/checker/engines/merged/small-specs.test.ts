@@ -340,7 +340,7 @@ const ROWS: Row[] = [
     { parts: () => ({ terminal: (s: Untyped) => s.network.size === 0 }), options: {} },
     "verified",
   ],
-  ["an overflow that most runs meet", { limits: { atMost: 1 } }, "error"],
+  ["an overflow that most runs meet", { limits: { atMost: 1, whenFull: "error" } }, "error"],
   [
     "an overflow of a counter",
     handle((s, m) => [s.network.consume(m), (s.stored += m.n)]),
