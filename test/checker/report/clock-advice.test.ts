@@ -44,7 +44,7 @@ test.each([
   [
     "the range of a deadline",
     instance(lease, { stopsAt: 9, maxUntil: 3 }),
-    `you check liveness). If it is a time, ${ADVICE}`,
+    `Otherwise widen the domain. If it is a time, ${ADVICE}`,
   ],
   [
     "a bound",

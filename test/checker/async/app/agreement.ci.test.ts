@@ -21,7 +21,7 @@ const runAsApplication = async (entry: string): Promise<Logs> => {
     },
     { exhaustive: false, randomSchedules: 1, steps: 1_000_000, seconds: 900 },
   );
-  expect(message).toBe("only random schedules were tried.");
+  expect(message).toBe("no violation was found. Other schedules were not tried.");
   return logs;
 };
 

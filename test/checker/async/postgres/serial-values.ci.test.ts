@@ -62,12 +62,12 @@ test.each([[["a", "b"]], [["a"]]])(
   "generated values of the processes %j are not compared",
   async (names) => {
     const { message } = await explore(depositTwice("yes", names, { serial: true }), RANDOM);
-    expect(message).toBe("only random schedules were tried.");
+    expect(message).toBe("no violation was found. Other schedules were not tried.");
   },
 );
 
 test("a list of queries replaces the comparison of values", async () => {
   const options = { serial: ["select guest from deposits"] };
   const { message } = await explore(depositTwice("", ["a", "b"], options), RANDOM);
-  expect(message).toBe("only random schedules were tried.");
+  expect(message).toBe("no violation was found. Other schedules were not tried.");
 });
