@@ -115,7 +115,7 @@ const LOGGING: Edits = {
 
 const CORRECT: Edits = {
   "const booking": "let seats = 1;\nconst booking",
-  [CHECK]: "(s, me) => { let n = 0; const all = []; all.push(n++); [n].map((i) => i++); }",
+  [CHECK]: "(s, me) => { let n = 0; const all = []; all.push(n++); [n, ...all].map((i) => i++); }",
   [BUY]: '(s, me) => { if (s.sold >= 1) return me.goto("done"); s.sold += 1; }',
   [INVARIANT]: '(s) => Object.values(s.buyer).every((b) => b.at !== "done" || s.sold === 1)',
 };
