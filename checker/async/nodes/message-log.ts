@@ -7,7 +7,10 @@
 //   client sends Renew (4)                    the previous request of (4) is (1)
 //   server receives (1) again                 the network has duplicated it
 
+import type { IdNames } from "../../conform/id-names.ts";
 import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
+import { toJson } from "../../model/semantics/json.ts";
+import type { Json } from "../../result.ts";
 import type { Actor } from "../run/actor.ts";
 import type { Simulation } from "../run/simulation.ts";
 import type { HeldStep } from "./held-step.ts";
@@ -15,6 +18,8 @@ import type { HeldStep } from "./held-step.ts";
 /** One time that a node has sent a message. The network may deliver it several times, or never. */
 export interface Send {
   readonly message: SpecMessage;
+  /** In a traced run, its value with the user's names for the design's ids. */
+  readonly shownValue: Json | undefined;
   /** The life of the node that has sent it. After a crash, a node may have forgotten any answer. */
   readonly sender: Actor;
   readonly receiver: string;
@@ -36,7 +41,7 @@ export interface Send {
 
 /** Lists the design's forms of a message for a trace, or else the message as the code has it. */
 export const listSentValues = (sends: readonly Send[] | undefined, message: unknown): unknown[] =>
-  sends?.length ? sends.map((send) => send.message.value) : [message];
+  sends?.length ? sends.map(({ shownValue }) => shownValue) : [message];
 
 const nameRequest = ({
   sender,
@@ -72,7 +77,10 @@ export class MessageLog {
   readonly #latestAnswered = new Map<string, Send>();
   readonly #answeredKeys = new Set<string>();
 
-  constructor(private readonly simulation: Simulation) {}
+  constructor(
+    private readonly simulation: Simulation,
+    private readonly ids: IdNames,
+  ) {}
 
   /** Finds the send of a message that a step has sent or received. A connection's event has none. */
   findSend(message: SpecMessage): Send | undefined {
@@ -97,6 +105,9 @@ export class MessageLog {
     }
     const send: Send = {
       message,
+      shownValue:
+        this.simulation.trace &&
+        this.ids.rename(toJson(message.network.messageSchema, message.value)),
       sender,
       receiver,
       position: this.sends.length,

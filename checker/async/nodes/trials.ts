@@ -8,7 +8,8 @@ import { getStoreName } from "../node-types.ts";
 import type { Choice } from "../run/choice.ts";
 import { DUPLICATED } from "../run/message-choice.ts";
 import type { Message, Simulation } from "../run/simulation.ts";
-import type { StormGuide } from "../run/storm.ts";
+import type { Situation, StormGuide } from "../run/storm.ts";
+import type { SentMessage } from "../run/trace.ts";
 import type { DesignLink } from "./design-link.ts";
 
 const WORD_WITH_DIGIT_OR_LIFE = /\b\w*\d\w*|'/g;
@@ -68,6 +69,16 @@ export class Trials implements StormGuide {
       (text) => text.replace(DUPLICATED.textPrefix, "") === held.text,
     );
     return `${held.text.replace(WORD_WITH_DIGIT_OR_LIFE, "")} ${isRepeat} ${outline(held.to)}`;
+  }
+
+  describeSituation(node: string): Situation {
+    const { flags, numbers } = this.link.describeSituation(node);
+    return { flags, numbers: [...numbers.values()].join() };
+  }
+
+  isBetweenNodes({ from, to, isUnsent }: SentMessage): boolean {
+    const isNode = (name: string) => this.#owners.get(name) === name;
+    return from !== undefined && !isUnsent && from.name !== to && isNode(from.name) && isNode(to);
   }
 
   isStoreStep({ actor, subject }: Choice): boolean {

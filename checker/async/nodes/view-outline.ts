@@ -9,6 +9,8 @@ const MAX_SIZE = 3;
 export interface ViewOutline {
   /** Has the flags and the named values. Of a number it says only whether it is 0. */
   readonly outline: string;
+  /** The same without the numbers. */
+  readonly flags: string;
   /** The largest number of each field, such as `term`. That of all fields has the name "". */
   readonly numbers: ReadonlyMap<string, number>;
 }
@@ -22,13 +24,18 @@ const outlineValue = ({ part, value }: ObservedPart): unknown => {
 
 export const outlineView = memoizeByObject((view: readonly ObservedPart[]): ViewOutline => {
   const fields = new Set<string>();
+  const flags = new Set<string>();
   const numbers = new Map<string, number>();
   for (const leaf of view) {
     const path = leaf.part.path.replace(/\[.*?\]/g, "");
-    fields.add(`${path}=${outlineValue(leaf)}`);
-    if (typeof leaf.value !== "number") continue;
+    const field = `${path}=${outlineValue(leaf)}`;
+    fields.add(field);
+    if (typeof leaf.value !== "number") {
+      flags.add(field);
+      continue;
+    }
     for (const name of ["", path.split(".").at(-1)!])
       numbers.set(name, Math.max(leaf.value, numbers.get(name) ?? -Infinity));
   }
-  return { outline: [...fields].sort().join(), numbers };
+  return { outline: [...fields].sort().join(), flags: [...flags].sort().join(), numbers };
 });

@@ -12,6 +12,7 @@ import { isRecord, listMessages } from "./page-messages.ts";
 import { buildNodeRows, listNodeFields, type StepRow } from "./page-nodes.ts";
 import { describeSlowStep } from "./slow-step-text.ts";
 import { formatLane, formatLocation, MAX_SHOWN_ROWS, shorten, splitQuery } from "./step-text.ts";
+import { describeStorm } from "./storm-text.ts";
 
 const MAX_SOURCE_LENGTH = 400;
 
@@ -158,7 +159,11 @@ const explainFailure = (
     return { why, ...(at && { source: { text: sql.join("\n"), at: formatLocation(at) } }) };
   }
   const [summary, ...details] = message.trimEnd().split(/\r?\n/);
-  const rows = [...splitRows(details), ...splitRows(slowStep)];
+  const rows = [
+    ...splitRows(details),
+    ...splitRows(slowStep),
+    ...splitRows(describeStorm(counterexample)),
+  ];
   // The headline of an error is its summary.
   const isError = kind !== "violated" && kind !== "deadlocked";
   return {

@@ -1,5 +1,12 @@
 // Words the pass of a scenario in at most three rows, as report/pass-text.ts does for a spec.
-import { fitRows, formatCount, joinNames, type Row } from "../../report/text-layout.ts";
+// A property of the design that was not checked gets a further row, however long that is.
+import {
+  fitRows,
+  formatCount,
+  joinNames,
+  type Row,
+  type Wordings,
+} from "../../report/text-layout.ts";
 import type { ScenarioResult } from "../result.ts";
 
 export const isPass = (verdict: ScenarioResult["verdict"]): verdict is "verified" | "tested" =>
@@ -11,6 +18,9 @@ export const buildScenarioPassRows = (result: ScenarioResult, bounds: string): R
     [result.verdict === "tested" ? "passed" : "holds", describeChecks(result)],
     ["if", describeAssumptions(result)],
     ["bounds", describeScope(result, bounds)],
+    ...(result.nodes?.uncheckedProperties ?? []).map(
+      (text, index): Wordings => [index === 0 ? "not checked" : "", [text]],
+    ),
   ]);
 
 /** The statuses show at a glance whether the requests did what the author meant. */
@@ -35,7 +45,8 @@ const describeAssumptions = ({ touchedAssumptions = [] }: ScenarioResult): strin
 const describeScope = (result: ScenarioResult, bounds: string): string[] => {
   const { slowSchedules, notObserved = {}, nodes } = result;
   const fields = Object.values(notObserved).flat();
-  const unchecked = nodes?.notChecked ?? [];
+  const unchecked =
+    nodes?.notChecked.filter((text) => !nodes.uncheckedProperties.includes(text)) ?? [];
   const isSample = result.verdict === "tested";
   const sample = isSample && `a sample of ${formatCount(result.schedules, "schedule")}`;
   const join = (sampled: string, ...gaps: (string | false)[]) =>

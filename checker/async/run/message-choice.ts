@@ -73,8 +73,21 @@ export class MessageChoice implements Choice {
     if (fate === DUPLICATED) simulation.send(subject.duplicate!(), subject);
     const isLost = fate.isLost || simulation.actors.get(subject.to)?.isDead;
     simulation.trace?.recordFate(subject, isLost ? "lost" : "received");
+    if (!isLost && simulation.trace !== undefined) this.#explainLateArrival();
     if (fate.isLost) subject.drop?.();
     else simulation.deliver(subject);
+  }
+
+  /** A trace shows a message when it arrives, which can be long after its sender has moved on. */
+  #explainLateArrival(): void {
+    const { simulation, subject } = this;
+    const { from, isRequest, listValues } = subject;
+    const delayStep = simulation.storm?.delaySteps.get(subject);
+    const isOfDeadNode = from?.isDead && simulation.trace!.nodes.includes(from.name);
+    if (delayStep !== undefined) simulation.addNote(`delayed since step ${delayStep}`);
+    // The end of a connection also comes from a dead node, but only after its crash.
+    else if (isOfDeadNode && (isRequest || listValues?.() !== undefined))
+      simulation.addNote(`already on its way when ${from.id} crashed`);
   }
 }
 

@@ -11,12 +11,14 @@
 //
 // The scenario was written for its own budgets, so its assertions say nothing in a storm. Only the
 // design judges one (see `Simulation.fail`), and a storm that outgrows its constants is left out.
-// This file has the steps that only a storm can take. search/storms.ts plans the storms.
+// This file has the steps that only a storm can take, and delays.ts has two more. search/storms.ts
+// plans the storms.
 
 import type { Actor, PendingTimer } from "./actor.ts";
 import type { Choice } from "./choice.ts";
 import type { Clock } from "./clock.ts";
 import { formatTime } from "./format-time.ts";
+import type { SentMessage } from "./trace.ts";
 
 /** A race within a node needs two messages at once. With many more, the design has too many orders to try. */
 export const MAX_OVERLAP = 2;
@@ -38,6 +40,13 @@ export const readWaitMs = (id: string): number | undefined => {
   return match === null ? undefined : Number(match[1]);
 };
 
+/** A node's view, in two texts that can be compared with those of another moment. */
+export interface Situation {
+  /** The part that comes back in each round, such as its role. */
+  readonly flags: string;
+  readonly numbers: string;
+}
+
 /** What the nodes tell a picker about the choices. */
 export interface StormGuide {
   /** Whether the design follows the nodes yet. Until then it cannot say whether it allows a wait. */
@@ -46,7 +55,9 @@ export interface StormGuide {
   nameTrial(choice: Choice): string;
   /** Names the situation in which a long wait would begin now. */
   nameWait(): string;
+  describeSituation(node: string): Situation;
   isStoreStep(choice: Choice): boolean;
+  isBetweenNodes(message: SentMessage): boolean;
 }
 
 /** The part of a run that a storm reads and changes. */
@@ -72,6 +83,8 @@ export class Storm {
   isUndecided = false;
   /** The most messages and requests that a node has taken in one step. */
   messagesAtOnce = 0;
+  /** For each message that it has delayed, the step in which it did. */
+  readonly delaySteps = new Map<object, number>();
 
   constructor(private readonly simulation: StormyRun) {}
 
@@ -79,6 +92,20 @@ export class Storm {
   get isClosing(): boolean {
     const { test, onSettled } = this.simulation;
     return !test.isBusy && onSettled === undefined;
+  }
+
+  /** Delays end with the faults, or with the scenario. The messages then arrive like any other. */
+  get allowsDelays(): boolean {
+    return this.simulation.faultsEndStep === undefined && !this.hasEndedEarly && !this.isClosing;
+  }
+
+  /** Whether the scenario may have left out some requests, or made them before the nodes were ready. */
+  get mayLackRequests(): boolean {
+    return this.hasEndedEarly || this.delaySteps.size > 0;
+  }
+
+  isDelaying(message: object): boolean {
+    return this.delaySteps.has(message) && this.allowsDelays;
   }
 
   /** Lists the timers that are not due yet, the earliest first. */

@@ -6,6 +6,8 @@
 
 import type { Fault } from "../result.ts";
 import type { Choice, Picker } from "../run/choice.ts";
+import { DELAYED_PREFIX, listDelayChoices } from "../run/delays.ts";
+import { DUPLICATED } from "../run/message-choice.ts";
 import type { Simulation } from "../run/simulation.ts";
 import { isIdle } from "../run/storm.ts";
 
@@ -55,9 +57,10 @@ export class CuePicker implements Picker {
     this.hasStopped = path.choices.length - choicesBeforeWait >= this.maxWaitSteps;
     if (this.hasStopped) return undefined;
     const cues = this.#cues;
-    const names = choices.map(nameStep);
+    const all = [...choices, ...listDelayChoices(this.#simulation, choices)];
+    const names = all.map(nameStep);
     const find = (name: string): Choice | undefined =>
-      choices[names.indexOf(name)] ?? storm?.findChoice(name, choices);
+      all[names.indexOf(name)] ?? storm?.findChoice(name, choices);
     const oldest = choices.find(({ fault }) => fault === undefined);
     for (let index = 0; index < cues.length; index++) {
       const cue = cues[index];
@@ -67,7 +70,7 @@ export class CuePicker implements Picker {
         cues.splice(index, 1);
         return choice;
       }
-      if (choice === undefined && !isIdle(choices)) return oldest;
+      if (choice === undefined && !isIdle(choices)) return this.#keepDelay(oldest, find);
       // The scenario may need more time than before, now that a wait is gone.
       if (choice === undefined && cue.names[0] === ":settled") return oldest;
       cues.splice(0, index + 1);
@@ -75,6 +78,20 @@ export class CuePicker implements Picker {
       index = -1;
     }
     return oldest;
+  }
+
+  /** A step that is filled in must not deliver a message which a later cue delays, or delays a copy of. */
+  #keepDelay(
+    oldest: Choice | undefined,
+    find: (name: string) => Choice | undefined,
+  ): Choice | undefined {
+    const name = oldest && nameStep(oldest);
+    const findCue = (prefix: string) =>
+      this.#cues.findIndex(({ names }) => names[0] === prefix + name);
+    const [delay, copy] = [findCue(DELAYED_PREFIX), findCue(DUPLICATED.textPrefix)];
+    if (delay === -1) return oldest;
+    const [cue] = this.#cues.splice(copy !== -1 && copy < delay ? copy : delay, 1);
+    return find(cue.names[0]) ?? oldest;
   }
 
   pickValue(choices: readonly Choice[]): Choice {

@@ -19,6 +19,8 @@ const SHORT_WAITS = [30, 150, 600];
 
 export interface ShrinkPhase {
   readonly shouldStop: () => boolean;
+  /** The longest wait that the scenario's faults allow in a storm. */
+  readonly maxWaitMs: number;
   /** Gets the length of the best schedule so far. */
   readonly onProgress: (steps: number) => void;
   /** Is told of every run. */

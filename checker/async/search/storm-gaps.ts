@@ -18,7 +18,9 @@ export const listStormGaps = ({ storms }: Exploration): string[] => {
   const gaps: string[] = [];
   if (maxWaitMs === 0) {
     const timers = storms.timers.list().map(describeTimer);
-    gaps.push(`long waits (see the fault late)${timers.length > 0 ? `, and ${timers[0]}` : ""}`);
+    gaps.push(
+      `delays and long waits (see the fault late)${timers.length > 0 ? `, and ${timers[0]}` : ""}`,
+    );
   } else if (maxWaitMs < Infinity) gaps.push("messages that wait for long (see the fault late)");
   if (undecided > 0)
     gaps.push(

@@ -18,6 +18,7 @@ export const summarizeStorm = (
   const waitMs = Math.max(0, ...path.listIds().flatMap((id) => readWaitMs(id) ?? []));
   const excesses = {
     ...(waitMs > 0 && { waitMs }),
+    ...(storm.delaySteps.size > 0 && { delayedMessages: storm.delaySteps.size }),
     ...(storm.messagesAtOnce > MAX_OVERLAP && { messagesAtOnce: storm.messagesAtOnce }),
   };
   const isUsual = Object.keys({ ...faults, ...excesses }).length === 0;

@@ -77,7 +77,9 @@ const renderChanges = (
   });
 };
 
-const renderDifference = (old: Json, now: Json, shape?: Shape) => {
+const renderDifference = (old: Json | undefined, now: Json, shape?: Shape) => {
+  // A node has no fields until it has started.
+  if (old === undefined) return el("ins", {}, formatValue(now, shape));
   if (shape?.kind !== "set" || !Array.isArray(old) || !Array.isArray(now))
     return [el("del", {}, formatValue(old, shape)), " → ", el("ins", {}, formatValue(now, shape))];
   return [

@@ -145,5 +145,8 @@ test("a step that the design does not allow is explained in the header, in the d
   expect(await page.locator(".steps li .name").allTextContents()).toContain(
     "socket 1 to server opens",
   );
+  const start = result.counterexample!.steps.findIndex(({ text }) => text === "client starts");
+  await page.evaluate(`document.querySelector("#step-${start}").click()`);
+  expect(await page.textContent(".changes td")).toBe("0");
   expect(problems).toEqual([]);
 });

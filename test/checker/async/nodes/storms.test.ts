@@ -88,6 +88,7 @@ interface Setup extends Constants {
   /** Doubles the time between two tries, with a timer or by comparing dates. */
   readonly backoff?: "timer" | "date";
   readonly hasHeartbeat?: boolean;
+  readonly heartbeatMs?: number;
   /** How the server forgets a job after a day. */
   readonly expiry?: "timer" | "rare timer" | "unreferenced timer" | "date" | "harmless timer";
   /** The server writes only so many jobs of a batch. */
@@ -131,7 +132,7 @@ const startServer = async ({ send, store }: NodeContext, setup: Setup, clients: 
   const ranAtMs = new Map<string, number>(Object.keys(runs).map((name) => [name, Date.now()]));
   const waiting: string[] = [];
   let isWriting = false;
-  if (setup.hasHeartbeat) setInterval(() => {}, 250);
+  if (setup.hasHeartbeat) setInterval(() => {}, setup.heartbeatMs ?? 250);
   const confirm = (name: string): void => {
     const hasExpired = expiry === "date" && Date.now() - ranAtMs.get(name)! > DAY_MS;
     runs[name] = runs[name] > 0 && hasExpired ? 2 : 1;
@@ -289,6 +290,18 @@ test("a server that writes only two jobs of a batch loses the third in a crash",
 
 test("a TypeError of a node fails a storm", async () => {
   expect((await expectCaughtByStorm({ throws: "a TypeError" })).message).toMatch(/threw: Cannot/);
+});
+
+test.each([
+  { late: undefined, isShort: true },
+  { late: 0, isShort: false },
+])("with late: $late, waits replace the heartbeats of a long trace: $isShort", async (row) => {
+  const options = { faults: { lose: 1, ...(row.late === 0 && { late: 0 }) }, randomSchedules: 2 };
+  const definition = build({ throws: "a TypeError", hasHeartbeat: true, heartbeatMs: 9, options });
+  const result = await explore(definition, { seconds: Infinity });
+  const { steps, schedule, message, storm } = result.counterexample!;
+  expect([steps.length < 30, storm!.waitMs !== undefined]).toEqual([row.isShort, row.isShort]);
+  expect(await replay(definition, schedule)).toMatchObject({ exact: true, failure: { message } });
 });
 
 test("a design with only terminal shows a stall beside a heartbeat, without a storm", async () => {
