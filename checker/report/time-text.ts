@@ -87,6 +87,14 @@ export const adviseOnRequests = ({ property }: Trace, spec: AnySpec | undefined)
       ];
 };
 
+/** A step that is enabled, and would let time go on, would otherwise make the verdict look wrong. */
+export const adviseOnHurriedSteps = ({ why }: Trace): string[] =>
+  why?.hurried === undefined
+    ? []
+    : [
+        `time does not wait for ${formatList(why.hurried)}, which could take longer without the fault, and a fault makes no step faster. If the real system gives up at this deadline, add an action that is enabled only then. Otherwise let the guard ignore the deadline while it cannot be met`,
+      ];
+
 /** A restart that could let time go on would otherwise make the verdict look wrong. */
 export const adviseOnRecoveries = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
   if (property !== TIME_CAN_PASS || spec === undefined) return [];

@@ -95,7 +95,7 @@ const listOutageMarks = (model: Model, down: PlainState, recovered: PlainState):
 };
 
 /** Lists the states after each fault, whatever its guard says, except where it throws. */
-const forceFaults = (model: Model, state: PlainState): PlainState[] =>
+export const forceFaults = (model: Model, state: PlainState): PlainState[] =>
   model.actions
     .filter(({ role, faultWhen }) => role === "fault" || faultWhen)
     .flatMap((action) =>

@@ -15,7 +15,11 @@ export const getWaysToResume = (model: Model, { part, deadlines }: Clock): WaysT
 export const describeStoppedTime = (model: Model, clock: Clock, state: PlainState): string => {
   const { part, deadlines } = clock;
   const overdue = deadlines.findOverdue(state[part]);
-  const outage = getWaysToResume(model, clock).recoveries
+  const { recoveries, listHurried } = getWaysToResume(model, clock);
+  const hurried = listHurried?.(state) ?? [];
+  if (hurried.length > 0)
+    return `time has stopped forever: the deadline ${overdue} of ${part} has fired, and a fault keeps it from being restarted. Time does not wait for ${hurried.join(", ")}, which could take longer without the fault. Let the fault cancel ${overdue}, or add a step that gives up only once it has fired.`;
+  const outage = recoveries
     ? " Time does not wait for a recovery, unless the fault itself starts the deadline."
     : "";
   return `time has stopped forever: the deadline ${overdue} of ${part} has fired, and no later step restarts or cancels it, so ${deadlines.findRunning(state[part])} can never fire. Cancel ${overdue} on every path, also when a process ends or crashes.${outage}`;

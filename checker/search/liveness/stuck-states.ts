@@ -10,6 +10,7 @@ import {
   type WaysToGoal,
 } from "../../model/semantics/reachability.ts";
 import { findCutAction } from "../../model/semantics/way-to-bound.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import type { Search } from "../search.ts";
 import { CUT, type LazyGraph, type StateGraph, toLazyGraph } from "../state-graph.ts";
 import { markStatesThatReach } from "./backward-search.ts";
@@ -42,7 +43,7 @@ export type Reachability =
 export const selectWays = (
   model: Model,
   search: Pick<Search, "stateAt">,
-  { actions, recoveries, omitsFaultyOutcomes }: WaysToGoal,
+  { actions, recoveries, listHurried, omitsFaultyOutcomes }: WaysToGoal,
   graph: StateGraph,
   labels: StepLabels,
 ): LazyGraph => {
@@ -53,18 +54,22 @@ export const selectWays = (
     );
     return toLazyGraph(graph, isWay);
   };
-  const always = select(actions);
-  if (recoveries === undefined) return always;
-  const recovering = select(recoveries.actions);
-  const known = new Map<number, boolean>();
-  const isAwaitedIn = (state: number): boolean => {
-    if (!known.has(state)) known.set(state, recoveries.isAwaitedIn(search.stateAt(state)));
-    return known.get(state)!;
+  const own = select(actions);
+  if (recoveries === undefined && listHurried === undefined) return own;
+  const recovering = select(recoveries?.actions ?? []);
+  const remember = (test: (state: PlainState) => boolean) => {
+    const known = new Map<number, boolean>();
+    return (state: number): boolean => {
+      if (!known.has(state)) known.set(state, test(search.stateAt(state)));
+      return known.get(state)!;
+    };
   };
+  const isAwaitedIn = remember((state) => recoveries?.isAwaitedIn(state) ?? false);
+  const isHurriedIn = remember((state) => (listHurried?.(state).length ?? 0) > 0);
   return {
     states: graph.states,
     hasStep: (state, isWanted) =>
-      always.hasStep(state, isWanted) ||
+      own.hasStep(state, (target) => !isHurriedIn(state) && isWanted(target)) ||
       recovering.hasStep(state, (target) => isAwaitedIn(state) && isWanted(target)),
   };
 };

@@ -60,10 +60,17 @@ export const explainStuckState = (
   }));
   const isProgram = model.actions.some((action) => getProcess(model, action) !== undefined);
   const { refused = [] } = isProgram ? {} : explainDeadlock(model, state);
-  const disabled = refused.filter(({ action }) =>
-    waits.every(({ actions }) => !actions.includes(action)),
+  const hurried = goal.listHurried?.(state) ?? [];
+  const disabled = refused.filter(
+    ({ action }) =>
+      !hurried.includes(action) && waits.every(({ actions }) => !actions.includes(action)),
   );
-  return { because: [], waiting, ...(disabled.length > 0 && { refused: disabled }) };
+  return {
+    because: [],
+    waiting,
+    ...(disabled.length > 0 && { refused: disabled }),
+    ...(hurried.length > 0 && { hurried }),
+  };
 };
 
 /** Retries may fill a network of any size. The states of the end then leave the messages out. */

@@ -160,6 +160,64 @@ describe("the guard of a tick", () => {
   });
 });
 
+describe("a job that cannot renew its lease during an outage", () => {
+  const end = (s: Untyped): void => {
+    s.due = null;
+  };
+  const renew = (s: Untyped): void => {
+    s.due = s.now + 2;
+  };
+  const isWorking = (s: Untyped): boolean => s.due !== null;
+  const isDue = (s: Untyped): boolean => isWorking(s) && s.now >= s.due;
+  const setStore = (isUp: boolean) => ({
+    guard: (s: Untyped) => s.isUp !== isUp,
+    effect: (s: Untyped) => {
+      s.isUp = isUp;
+    },
+  });
+  const createJob = (actions: Untyped = {}, canTick = (s: Untyped) => !isDue(s)) =>
+    createTimedInstance({
+      state: { isUp: boolean, due: optional(instant) },
+      init: { isUp: true, due: null },
+      canTick,
+      actions: {
+        acquire: { guard: (s: Untyped) => s.isUp && !isWorking(s), effect: renew },
+        renew: { guard: (s: Untyped) => s.isUp && isWorking(s), effect: renew },
+        finish: { guard: isWorking, effect: end },
+        outage: { role: "fault", ...setStore(false) },
+        outageEnds: { role: "recovery", ...setStore(true) },
+        ...actions,
+      },
+    });
+  const FOR_GOOD = { outageEnds: { when: false, ...setStore(true) } };
+
+  test.each<[string, Untyped]>([
+    ["finish", {}],
+    ["finish or fail", { fail: { guard: isWorking, effect: end } }],
+    ["finish, and the outage never ends", FOR_GOOD],
+  ])("stops time if it can only %s", async (_, actions) => {
+    const { properties } = await checkQuickly(createJob(actions));
+    expect(properties.timeCanPass.verdict).toBe("violated");
+  });
+
+  test.each<[string, Untyped, ((s: Untyped) => boolean)?]>([
+    ["it gives up at the deadline", { giveUp: { guard: isDue, effect: end } }],
+    ["it gives up in the outage", { giveUp: { guard: (s: Untyped) => !s.isUp, effect: end } }],
+    ["the guard ignores it then", {}, (s) => !s.isUp || !isDue(s)],
+    ["the guard waits for it only then", {}, (s) => s.isUp || !isDue(s)],
+    ["the guard waits for it only in a lasting outage", FOR_GOOD, (s) => s.isUp || !isDue(s)],
+  ])("lets time pass if %s", async (_, actions, canTick) => {
+    const { verdict, message } = await checkQuickly(createJob(actions, canTick));
+    expect(message ?? verdict).toBe("verified");
+  });
+
+  test("is told why time does not wait for its end", async () => {
+    expect(resultText(await check(createJob()))).toContain(
+      "time does not wait for finish, which could take longer without the fault",
+    );
+  });
+});
+
 describe("a deadline of timers", () => {
   const worker = ({ onCrash }: { onCrash: "nothing" | "cancel" | "bound" }) =>
     program({
