@@ -21,11 +21,13 @@ import {
   type RelativeTime,
   type StepProperty,
 } from "../model/definition/model.ts";
+import { buildCanTick } from "../model/definition/time-property.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import { applyAction, withStepCheck } from "../model/semantics/step.ts";
 import { createTransitionSystem } from "../model/semantics/transition-system.ts";
 import { buildState } from "../model/state/build-state.ts";
 import { invoke } from "./calls.ts";
+import { listGuardDeadlines } from "./guard-deadlines.ts";
 import type { TimeMemory } from "./memory.ts";
 import {
   ageInstants,
@@ -69,6 +71,9 @@ const explainNoMerging = ({ fields }: Untyped, mayMerge: boolean): string | unde
   return mayMerge ? undefined : "its instants could not be followed in the merged states";
 };
 
+const openNetwork: Parameters<typeof openValue>[2] = (...network) =>
+  new TimedNetwork(...network, false);
+
 export const createRelativeInstance = (
   instance: AnyInstance,
   memory: TimeMemory,
@@ -95,6 +100,7 @@ export const createRelativeInstance = (
     rivals: rivals.map(({ name }) => name),
     identifiesMessages: isFairToTimedMessages(absolute),
   };
+  const canTick = buildCanTick(absolute.actions.filter(({ clock }) => clock));
   return {
     ...instance,
     spec: { ...spec, state: { ...root.fields, ...(hasParity && { [PARITY]: boolean }) } },
@@ -108,6 +114,8 @@ export const createRelativeInstance = (
       needsRealRuns: !mayMerge,
       ...(whyNotMerged && { whyNotMerged }),
       initials: Array.from(createTransitionSystem(absolute).initial(), (one) => toRelative(one)),
+      listDeadlines: (state) =>
+        listGuardDeadlines(() => invoke(canTick, undefined, [openValue(root, state, openNetwork)])),
       adapt: (model) => new ModelAdapter(model, absolute, rules, log).adapt(),
     },
   };

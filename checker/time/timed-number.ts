@@ -73,6 +73,15 @@ export type Operand = TimedNumber | number;
 
 export const { getParts } = TimedNumber;
 
+/** Runs a guard at another time, to find its deadlines (guard-deadlines.ts). */
+export interface TimeProbe {
+  readonly now: number;
+  /** Returns the sign of a difference that depends on `now`. */
+  compare(difference: TimedNumber, zeroActsAs: number): number;
+  /** Returns undefined unless these are instants of the state, apart from `Infinity`. */
+  selectMinimum(ascending: readonly Operand[]): TimedNumber | undefined;
+}
+
 /** The state of the call of a spec's function that is running. */
 export const currentCall: {
   /** The expression that is being evaluated. */
@@ -81,6 +90,7 @@ export const currentCall: {
   error?: StepError | undefined;
   /** Whether it has got the stand-in of a merged network. */
   hasHiddenNetwork?: boolean;
+  probe?: TimeProbe | undefined;
 } = {};
 
 const describeSubject = (): string =>
@@ -107,12 +117,15 @@ export const refuseUse = (use: string): never => refuse(`${use}. ${ALLOWED_USES}
 export const isOld = (stored: number, { name, oldAt }: TimeField): boolean =>
   name !== CLOCK && stored <= -oldAt;
 
-export const readInstant = (stored: number, field: TimeField): TimedNumber =>
-  new TimedNumber(
-    stored,
-    1,
-    isOld(stored, field) ? [{ old: { field, stored }, factor: 1, isPlain: true }] : [],
-  );
+/** Under a probe, only `now` varies. The term of another instant then just names its field. */
+export const readInstant = (stored: number, field: TimeField): TimedNumber => {
+  const { probe } = currentCall;
+  if (probe === undefined && !isOld(stored, field)) return new TimedNumber(stored, 1, []);
+  const isClock = field.name === CLOCK;
+  const factor = probe === undefined || isClock ? 1 : 0;
+  const terms = [{ old: { field, stored }, factor, isPlain: true }];
+  return new TimedNumber(isClock ? probe!.now : stored, 1, terms);
+};
 
 const create = (value: number, weight: number, terms: readonly Term[]): Operand =>
   (weight === 0 && terms.length === 0) || !Number.isFinite(value)
@@ -184,6 +197,7 @@ export const compare = (left: Operand, right: Operand, zeroActsAs = 0): number =
     refuse(
       'compares an instant with a plain number. Compare it with another instant, such as s.now - LIMIT. The clock needs no bound. For "never", use optional(instant) and null. Start a minimum at Infinity, and a maximum at -Infinity.',
     );
+  if (currentCall.probe !== undefined) return currentCall.probe.compare(difference, zeroActsAs);
   const direction = findDirection(terms);
   const sign = Math.sign(value) || zeroActsAs;
   if (direction !== 0 && sign === direction) return sign;

@@ -32,12 +32,22 @@ export interface PartRequest {
 /** Lists a request for each choice of a client's next step that is enabled, or would be if the operation returned true. */
 export type ListRequests = (client: unknown, operation: string) => readonly PartRequest[];
 
+/** A moment beyond which time does not pass. */
+export interface Deadline {
+  /** What has set it, such as the name of a timer. It tells apart the deadlines that fall on one tick. */
+  readonly source: string;
+  /** The number of ticks that are left. It is due at 0. */
+  readonly ticks: number;
+}
+
 /** Describes timers that can stop time. */
 export interface Deadlines {
   /** Names a deadline that has fired, and so keeps time from passing. */
   findOverdue(variable: any): string | undefined;
   /** Names a timer that needs time to pass. */
   findRunning(variable: any): string | undefined;
+  /** Lists the deadlines that are set. */
+  list(variable: any): Deadline[];
 }
 
 /** A step that a part takes by itself, such as a timeout. It is weakly fair for each choice of its parameters. */

@@ -5,45 +5,73 @@
 // loop may keep disabling the tick, so that its strong fairness forces it. With either, those proofs
 // must let every timeout come at any time, and then prove much less. A guard that only keeps a
 // heartbeat on time has neither, so this file looks for them in the real states within the bounds.
+// It also finds the steps that a retry may start over, on whose fairness no proof may rest.
 import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import { hasBoundedDelays, isGuardedClock } from "../../model/definition/clock-guards.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { findBound } from "../../model/semantics/overflow.ts";
 import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
-import { findSlack } from "../../search/liveness/bounded-delays.ts";
+import { findSlack, listRestarts } from "../../search/liveness/bounded-delays.ts";
 import { findFairComponents } from "../../search/liveness/fair-components.ts";
 import { EnabledConstraints } from "../../search/liveness/fairness.ts";
 import { StepLabels } from "../../search/liveness/labels.ts";
+import { allowRestarts } from "../../search/liveness/restarts.ts";
 import { GraphBuilder, listStates, type StateGraph } from "../../search/state-graph.ts";
 
 /** The states are searched with the slow reference semantics. */
 const MAX_STATES = 5_000;
 
-/** The copies of a model that the searches make share its actions. */
-const knownByActions = new WeakMap<Model["actions"], boolean>();
+interface ClockFindings {
+  readonly isHasty: boolean;
+  readonly restartedActions: readonly number[];
+}
 
-export const hasHastyClock = (model: Model): boolean => {
+/** The copies of a model that the searches make share its actions. */
+const knownByActions = new WeakMap<Model["actions"], ClockFindings>();
+
+export const hasHastyClock = (model: Model): boolean => examineClock(model).isHasty;
+
+/** Returns labels under which the actions that a retry may start over have no fairness. */
+export const createProofLabels = (model: Model): StepLabels => {
+  const { restartedActions } = examineClock(model);
+  if (restartedActions.length === 0) return new StepLabels(model);
+  // The constraints keep their positions, by which others look them up.
+  const fairness = model.fairness.map((constraint) => ({
+    ...constraint,
+    actions: constraint.actions.filter(({ action }) => !restartedActions.includes(action)),
+  }));
+  return new StepLabels({ ...model, fairness });
+};
+
+const examineClock = (model: Model): ClockFindings => {
   const { actions, finiteActions } = model;
-  if (!finiteActions.some((action) => isGuardedClock(actions[action]))) return false;
-  if (!knownByActions.has(actions))
-    knownByActions.set(actions, ignoreSpecErrors(() => searchForHaste(model)) ?? true);
+  if (!finiteActions.some((action) => isGuardedClock(actions[action])) && !hasBoundedDelays(model))
+    return { isHasty: false, restartedActions: [] };
+  if (!knownByActions.has(actions)) {
+    const found = ignoreSpecErrors(() => searchForHaste(model));
+    knownByActions.set(actions, found ?? { isHasty: true, restartedActions: [] });
+  }
   return knownByActions.get(actions)!;
 };
 
-const searchForHaste = (model: Model): boolean => {
-  const labels = new StepLabels(model);
-  const { graph, isComplete } = buildGraph(model, labels);
-  // Slack that was overlooked would hide a timeout that is too short.
-  if (!isComplete && hasBoundedDelays(model)) return true;
-  const slack = findSlack(graph, labels.fairness());
-  return (slack?.actions.size ?? 0) > 0 || keepsDisablingTick(model, graph, labels);
+const searchForHaste = (model: Model): ClockFindings => {
+  const states: PlainState[] = [];
+  const labels = new StepLabels(model, { stateAt: (state) => states[state] });
+  const { graph, isComplete } = buildGraph(model, labels, states);
+  const restarts = listRestarts(graph, allowRestarts(model, labels.fairness()));
+  const isHasty =
+    // Slack that was overlooked would hide a timeout that is too short.
+    (!isComplete && hasBoundedDelays(model)) ||
+    restarts.length > 0 ||
+    (findSlack(graph, labels.fairness())?.actions.size ?? 0) > 0 ||
+    keepsDisablingTick(model, graph, labels);
+  return { isHasty, restartedActions: [...new Set(restarts.map(({ action }) => action))] };
 };
 
-/** It leaves out the steps that a bound cuts off, since they would hide slack. */
-const buildGraph = (model: Model, labels: StepLabels) => {
+/** Fills `states`. It leaves out the steps that a bound cuts off, since they would hide slack. */
+const buildGraph = (model: Model, labels: StepLabels, states: PlainState[]) => {
   const { initial, successors, key } = createTransitionSystem(model);
-  const states: PlainState[] = [];
   const numbers = new Map<string, number>();
   const add = (state: PlainState): number => {
     const text = key(state);

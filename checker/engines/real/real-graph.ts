@@ -1,4 +1,5 @@
 // The real states of a model within and beyond its bounds, explored on demand.
+
 import { evaluatePredicate } from "../../model/call-spec.ts";
 import { keepProperties } from "../../model/definition/keep-properties.ts";
 import type { Arguments, Model } from "../../model/definition/model.ts";
@@ -11,6 +12,7 @@ import { getStateKey } from "../../model/state/state-key.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
+import { createProofLabels } from "./hasty-clocks.ts";
 import { RealSteps } from "./real-steps.ts";
 import { StateTable } from "./state-table.ts";
 import { type StepKind, StepKinds } from "./step-kinds.ts";
@@ -44,7 +46,7 @@ export class RealGraph {
 
   constructor(model: Model) {
     this.model = model;
-    this.kinds = new StepKinds(model);
+    this.kinds = new StepKinds(model, createProofLabels(model));
     this.#unbounded = liftStateBounds({ ...keepProperties(model, () => false), skipsAudits: true });
     this.#real = new RealSteps(this.#unbounded);
     this.#table = new StateTable(this.#real.layout.words);

@@ -115,7 +115,7 @@ export class RealLoops {
       (action, args) => !isEndingRole(actions[action].role) && !actions[action].faultWhen?.(args),
     );
     yield* region.grow(STATES_WITHOUT_FAULTS);
-    const labels = new StepLabels(this.#model);
+    const labels = new StepLabels(this.#model, region);
     const fair = yield* buildFairGraph(region, labels);
     const needsTimeout = createTimeoutTest(this.#model, region, fair, labels);
     const answers: (boolean | undefined)[] = [];
@@ -144,7 +144,7 @@ export class RealLoops {
     maxDepth = Number.POSITIVE_INFINITY,
   ) {
     const model = { ...this.#model, liveness };
-    const labels = new StepLabels(model);
+    const labels = new StepLabels(model, region);
     const { graph, fairness, finder } = yield* buildFairGraph(region, labels);
     const tables = yield* region.buildTables(liveness);
     const explored = { model, search: region, labels };

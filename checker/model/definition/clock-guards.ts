@@ -1,4 +1,5 @@
 // Says what the guard of a clock means. It bounds how long other steps may take.
+import { getProgramChecks, type ProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { hasAbsoluteClock } from "../../../specs/language/types/instant.ts";
 import { listChildSchemas, type Untyped } from "../schema/schema.ts";
@@ -13,14 +14,24 @@ export const isGuardedClock = ({ clock, conditions, parameters }: ModelAction): 
   clock === true &&
   (conditions.length > 0 || parameters.some(({ source }) => source.kind !== "domain"));
 
+/** Beside a clock of instants, `timers` count a time of their own, so they are plain timeouts. */
+export const listTimersWithDeadlines = (spec: AnySpec): ProgramChecks["clocks"] =>
+  hasClockOfInstants(spec) ? [] : getProgramChecks(spec).clocks;
+
+/** Whether the action moves the time in which deadlines are measured. */
+export const isTick = (spec: AnySpec, { name, clock }: ModelAction): boolean =>
+  hasClockOfInstants(spec)
+    ? clock === true
+    : listTimersWithDeadlines(spec).some(({ part }) => name === `${part}Ticks`);
+
 /**
  * Whether this is a clock that need not wait for the steps whose delay its guard bounds. An author
  * who writes "early tick" assumes that it waits for every step.
  */
 const boundsDelay = (spec: AnySpec, action: ModelAction): boolean =>
   spec.assumeProgress === true &&
-  hasClockOfInstants(spec) &&
-  isGuardedClock(action) &&
+  isTick(spec, action) &&
+  (!action.clock || isGuardedClock(action)) &&
   action.role === "timeout" &&
   !spec.finitelyOften?.includes(`early ${action.name}`);
 

@@ -19,14 +19,18 @@ export const buildTimeProperty = (
   const clocks = actions.filter(({ clock }) => clock);
   for (const clock of clocks) rejectMessages(spec, clock);
   if (!clocks.every(isGuardedClock)) return undefined;
-  const canTick = (s: Untyped): boolean => clocks.some((clock) => hasEnabledStep(clock, s, {}, 0));
   return {
     name: TIME_CAN_PASS,
-    of: infinitelyOften(canTick),
+    of: infinitelyOften(buildCanTick(clocks)),
     isReachability: true,
     isAboutTime: true,
   };
 };
+
+export const buildCanTick =
+  (clocks: readonly ModelAction[]) =>
+  (s: Untyped): boolean =>
+    clocks.some((clock) => hasEnabledStep(clock, s, {}, 0));
 
 const rejectMessages = (spec: AnySpec, { name: clock, parameters }: ModelAction): void => {
   const message = parameters.find(({ source }) => source.kind === "drawn");

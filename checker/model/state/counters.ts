@@ -86,12 +86,19 @@ export const buildCounterBound = (
     chosen.includes(bound) || stored.every((one) => one.bound !== bound);
   const read = [...stored, ...[...sent, ...listCounterKeys(variables)].filter(mayRunAhead)];
   if (read.length === 0) return undefined;
-  return (state) => {
+  const isWithin = (state: PlainState): boolean => {
     for (const { readHighest, bound } of read) if (readHighest(state) > bound) return false;
     // A message that has run ahead all the same is cut off at the end of its type (overflow.ts).
     return !areLimitsLifted() || sent.every(({ readHighest, end }) => readHighest(state) <= end);
   };
+  counterBounds.add(isWithin);
+  return isWithin;
 };
+
+const counterBounds = new WeakSet<object>();
+
+/** Such a function passes over the instants beside a counter, so it can get the state as it is stored. */
+export const isCounterBound = (fn: object): boolean => counterBounds.has(fn);
 
 /** Lists the first use of each counter type, by which results name it. */
 export const listCounterTypes = (variables: Variables): CounterField[] =>

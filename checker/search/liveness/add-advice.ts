@@ -37,7 +37,7 @@ export function* addAdvice(
   casesOf: AdviceContext["casesOf"],
   states = search.states,
 ): Generator<LivenessProgress, Finding[]> {
-  const labels = new ArgumentLabels(model);
+  const labels = new ArgumentLabels(model, search);
   const addBytes = ({ bytes }: LivenessProgress) => ({ ...before, bytes: before.bytes + bytes });
   const builder = yield* mapProgress(
     search.buildGraph((action, args) => labels.intern(action, args), undefined, states),

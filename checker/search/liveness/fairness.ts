@@ -1,6 +1,7 @@
 // Fairness as the liveness check sees it: a numbered set of constraints on runs. Each constraint
 // covers some edge labels.
 import type { LabelsByState, StateGraph } from "../state-graph.ts";
+import type { DeadlineTable } from "./deadlines.ts";
 
 /**
  * Weak: a step that stays enabled forever is taken infinitely often. Strong: a step that is enabled
@@ -25,6 +26,10 @@ export interface FairnessConstraints {
   readonly actionOf?: readonly number[];
   /** Set if the guard of a tick may bound the delay of other steps (see bounded-delays.ts). */
   readonly timing?: readonly LabelTiming[] | undefined;
+  /** With `timing`, the deadlines of each state. Without them, only those that a run gets to are known. */
+  readonly deadlines?: DeadlineTable | undefined;
+  /** The actions that may start over whenever a timed step postpones their deadline. */
+  readonly mayStartOver?: ((action: number) => boolean) | undefined;
 }
 
 /**

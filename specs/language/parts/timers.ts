@@ -99,6 +99,11 @@ export const timers = <T extends Timers>(
   const deadlines: Deadlines = {
     findOverdue: (clock) => all.find(({ name, key, deadline }) => deadline && get(clock, name, key) === 0)?.name,
     findRunning: (clock) => all.find(({ name, key }) => isRunning(clock, name, key))?.name,
+    list: (clock) =>
+      all.flatMap(({ name, key, deadline }) => {
+        const ticks = get(clock, name, key);
+        return deadline && ticks !== null ? { source: name, ticks } : [];
+      }),
   };
   return {
     ...(all.length > 1 && all.some(({ deadline }) => deadline) && { deadlines }),

@@ -6,11 +6,14 @@ import { resultText } from "../../../checker/report/result-text.ts";
 import {
   boolean,
   eventually,
+  instance,
   instant,
   leadsTo,
   oneOf,
   optional,
+  program,
   range,
+  timers,
   unordered,
 } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
@@ -88,8 +91,8 @@ const inTwoSteps = (latency: number, timeout: number): Untyped => {
   });
 };
 
-/** A heartbeat is due every second tick. */
-const withHeartbeat = (design: Untyped): Untyped => {
+/** By default, a heartbeat is due every second tick. */
+const withHeartbeat = (design: Untyped, period = 2): Untyped => {
   const { canTick } = design;
   return {
     ...design,
@@ -101,7 +104,7 @@ const withHeartbeat = (design: Untyped): Untyped => {
       beat: {
         guard: (s: Untyped) => s.now >= s.beatAt,
         effect: (s: Untyped) => {
-          s.beatAt = s.now + 2;
+          s.beatAt = s.now + period;
         },
       },
     },
@@ -140,6 +143,68 @@ const stream = (latency: number, timeout: number): Untyped => {
   };
 };
 
+/** The clock also waits for the abort, so no run shows how long the call may take. */
+const withPunctualTimeout = (latency: number, timeout: number): Untyped => ({
+  ...withRole(latency, timeout),
+  canTick: (s: Untyped) => !isOlder(s, timeout) && !isOlder(s, latency),
+});
+
+/** A probe at every tick ends the call once it is too old. */
+const withProbe = (latency: number, timeout: number, probe: Untyped = {}): Untyped =>
+  call(latency, timeout, {
+    canTick: (s: Untyped) => s.now < s.probeAt && !isOlder(s, latency),
+    state: { probeAt: instant },
+    init: { probeAt: 1 },
+    actions: {
+      abort: {
+        guard: (s: Untyped) => s.now >= s.probeAt,
+        effect: (s: Untyped) => {
+          s.probeAt = s.now + 1;
+          if (isOlder(s, timeout)) cancel(s);
+        },
+        ...probe,
+      },
+    },
+  });
+
+/** The heartbeat is due at every tick, and so always before the call. */
+const withFastHeartbeat = (design: Untyped): Untyped => withHeartbeat(design, 1);
+
+/** The retry keeps the call, and only sets its time again. */
+const withReset = (latency: number, timeout: number, role?: "timeout"): Untyped => {
+  const { start } = call(latency, timeout).actions;
+  const abort = {
+    ...(role && { role }),
+    guard: (s: Untyped) => isOlder(s, timeout),
+    effect: start.effect,
+  };
+  return call(latency, timeout, { actions: { abort } });
+};
+
+/** The call goes on for as long as it renews its lease in time, and is given up after four ticks. */
+const withRenewals = (): Untyped => {
+  const { start } = call(0, 4).actions;
+  const renew = (s: Untyped): void => {
+    s.renewAt = s.now + 3;
+  };
+  return call(0, 4, {
+    canTick: (s: Untyped) => !isCalling(s) || (s.now < s.renewAt && !isOlder(s, 4)),
+    state: { renewAt: instant },
+    init: { renewAt: 0 },
+    actions: {
+      start: {
+        ...start,
+        effect: (s: Untyped) => {
+          s.startedAt = s.now;
+          renew(s);
+        },
+      },
+      renew: { guard: isCalling, effect: renew },
+      abort: withRole(0, 4).actions.abort,
+    },
+  });
+};
+
 /** Each call uses up a number. */
 const withAttempts = (design: Untyped): Untyped => ({
   ...design,
@@ -169,6 +234,37 @@ describe("a declared latency", () => {
     ["a call of two steps", inTwoSteps],
     ["a call beside a heartbeat", (...ticks) => withHeartbeat(call(...ticks))],
     ["a stream of messages", stream],
+    ["a punctual timeout", withPunctualTimeout],
+    ["a periodic probe", withProbe],
+    ["a probe with the role of a timeout", (...ticks) => withProbe(...ticks, { role: "timeout" })],
+    [
+      "a probe whose guard takes the earlier deadline",
+      (latency, timeout) => ({
+        ...withProbe(latency, timeout),
+        canTick: (s: Untyped) =>
+          s.now < Math.min(s.probeAt, isCalling(s) ? s.startedAt + latency : Infinity),
+      }),
+    ],
+    [
+      "a probe whose guard compares an age",
+      (latency, timeout) => ({
+        ...withProbe(latency, timeout),
+        canTick: ({ now, probeAt, startedAt }: Untyped) =>
+          now !== probeAt && (startedAt === null || now - startedAt <= latency - 1),
+      }),
+    ],
+    [
+      "a window beside a faster heartbeat",
+      (latency, timeout) => withFastHeartbeat(withWindow(latency, timeout)),
+    ],
+    [
+      "a window that a probe closes",
+      (latency, timeout) => {
+        const design = withProbe(latency, timeout);
+        const { answer } = withWindow(latency, timeout).actions;
+        return { ...design, actions: { ...design.actions, answer } };
+      },
+    ],
   ])("refutes a timeout that is too short, and only that, for %s", async (_, create) => {
     expect(await getVerdict(create(3, 2))).toBe("violated");
     expect(await getVerdict(create(3, 4))).toBe("verified");
@@ -177,6 +273,11 @@ describe("a declared latency", () => {
   test("lets an abort win a tie, unless it has the role of a timeout", async () => {
     expect(await getVerdict(call(2, 2))).toBe("violated");
     expect(await getVerdict(withRole(2, 2))).toBe("verified");
+  });
+
+  test("lets a punctual timeout lose a tie, also beside the renewals of a lease", async () => {
+    expect(await getVerdict(withPunctualTimeout(2, 2))).toBe("verified");
+    expect(await getVerdict(withRenewals())).toBe("verified");
   });
 
   test("does not hurry a timeout that has no deadline", async () => {
@@ -228,7 +329,109 @@ describe("a declared latency", () => {
   });
 });
 
+describe("a retry that only postpones the deadline", () => {
+  const DOUBT = /lets answer take longer than abort waits.*fairness: \{ answer: "weak" \}/;
+
+  test.each(["timeout", undefined] as const)("leaves a doubt, with the role %s", async (role) => {
+    const { verdict, message } = await checkQuickly(createTimedInstance(withReset(3, 2, role)));
+    expect(verdict).toBe("incomplete");
+    expect(message).toMatch(DOUBT);
+  });
+
+  test("leaves a doubt if the clock waits for it too", async () => {
+    const { canTick } = withPunctualTimeout(3, 2);
+    expect(await getVerdict({ ...withReset(3, 2, "timeout"), canTick })).toMatch(DOUBT);
+  });
+
+  test("is a heartbeat if it comes at the deadline, or if the author says so", async () => {
+    expect(await getVerdict(withReset(2, 2))).toBe("verified");
+    expect(await getVerdict({ ...withReset(3, 2), fairness: { answer: "weak" } })).toBe("verified");
+  });
+
+  test("leaves no doubt about a property that does not need the step", async () => {
+    const liveness = { calls: eventually(isCalling) };
+    expect(await getVerdict({ ...withReset(3, 2), liveness })).toBe("verified");
+  });
+
+  test("gives no proof with merged messages, or beyond faultsWithin", async () => {
+    const network = unordered({ between: oneOf("a", "b"), messages: { Note: {} }, atMost: 1 });
+    const design = withReset(3, 2, "timeout");
+    const [state, init] = [
+      { ...design.state, network },
+      { ...design.init, network: [] },
+    ];
+    const merged = await checkQuickly(createTimedInstance({ ...design, state, init }), {
+      engine: "merged",
+    });
+    expect(merged.properties.answered.verdict).toBe("incomplete");
+    const bounded = await checkQuickly(createTimedInstance(withAttempts(design), FAULT_BOUND));
+    expect(bounded.properties.answered.verdict).toBe("incomplete");
+  });
+});
+
+describe("a deadline of timers", () => {
+  const timedCall = ({ latency, timeout }: { latency?: number; timeout: number }) => {
+    const stop = (s: Untyped, me: Untyped): void => {
+      s.isCalling = false;
+      me.clock.cancel("latency");
+      me.clock.cancel("timeout");
+    };
+    return program({
+      name: "timed-call",
+      state: { isCalling: boolean, done: boolean },
+      init: { isCalling: false, done: false },
+      parts: {
+        clock: timers({
+          latency: { ticks: latency ?? 1, deadline: true },
+          timeout: { ticks: timeout },
+        }),
+      },
+      processes: (process: Untyped) => {
+        const loop = (step: Untyped) => process({ loop: { step } });
+        return {
+          caller: loop({
+            guard: (s: Untyped) => !s.done && !s.isCalling,
+            effect: (s: Untyped, me: Untyped) => {
+              s.isCalling = true;
+              if (latency !== undefined) me.clock.start("latency");
+              me.clock.start("timeout");
+            },
+          }),
+          server: loop({
+            guard: (s: Untyped) => s.isCalling,
+            effect: (s: Untyped, me: Untyped) => {
+              s.done = true;
+              stop(s, me);
+            },
+          }),
+          watchdog: loop({
+            guard: (_: Untyped, me: Untyped) => me.clock.hasFired("timeout"),
+            effect: stop,
+          }),
+        };
+      },
+      terminal: (s: Untyped) => s.done,
+      liveness: { answered: eventually((s: Untyped) => s.done) },
+      assumeProgress: true,
+    } as Untyped);
+  };
+
+  test.each([
+    [{ latency: 3, timeout: 2 }, "violated"],
+    [{ latency: 3, timeout: 4 }, "verified"],
+    [{ timeout: 2 }, "verified"],
+  ])("is a declared latency too: %o is %s", async (constants, expected) => {
+    const { verdict, message } = await checkQuickly(instance(timedCall, constants) as Untyped);
+    expect(message ?? verdict).toBe(expected);
+  });
+});
+
 describe("a step whose delay the guard does not bound", () => {
+  test("is eventually faster than a probe", async () => {
+    const canTick = (s: Untyped) => s.now < s.probeAt;
+    expect(await getVerdict({ ...withProbe(0, 2), canTick })).toBe("verified");
+  });
+
   test("is eventually fast enough beside a punctual heartbeat", async () => {
     expect(await getVerdict(withHeartbeat(call(0, 2, ANY_LATENCY)))).toBe("verified");
   });
