@@ -1,6 +1,7 @@
 // The last search of a spec with counters. The exhaustive one stops at their bounds, so it misses a design
 // that gives up after five tries if the counter is `counter(2)`. Random runs go on from there.
 import { withRaisedCounters } from "../../specs/language/types/raised-counters.ts";
+import { isTick } from "../model/definition/clock-guards.ts";
 import { getRelativeTime, type Model } from "../model/definition/model.ts";
 import { listNetworksWithRoom, listRoomBounds } from "../model/definition/network-room.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
@@ -25,12 +26,15 @@ export const checkRaisedCounters = async (
   if (evidence.isExhaustive && Object.values(evidence.counts.cut).every((steps) => steps === 0))
     return evidence;
   const { Climbs } = await import("../simulate/counters/climb.ts");
+  const { sweep } = await import("../simulate/counters/sweep.ts");
   const { shortenRun } = await import("../simulate/counters/shorten-run.ts");
 
   function* search() {
     // A refined spec has counters of its own, and these runs need no reduction.
-    const climbs = new Climbs({ ...liftFaultBound(model), refinements: [], symmetric: [] });
-    const found = yield* climbs.search();
+    const unbounded = { ...liftFaultBound(model), refinements: [], symmetric: [] };
+    const climbs = new Climbs(unbounded);
+    const hasTime = model.actions.some((action) => isTick(model.spec, action));
+    const found = (yield* climbs.search()) ?? (hasTime ? yield* sweep(unbounded) : undefined);
     return { summary: climbs.summary, failing: found && (yield* shortenRun(...found)) };
   }
   const { value, ending, seconds } = await runInSlices(NO_SEARCH, () => raiseCounters(search()), {

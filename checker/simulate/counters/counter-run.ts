@@ -67,6 +67,29 @@ export class CounterRun {
     this.steps.length = length;
   }
 
+  /** Goes back to a state that this run has been in. */
+  resume(steps: readonly RunStep[]): void {
+    this.steps.splice(0, this.length, ...steps);
+  }
+
+  /** Takes each possible step from the last state in turn, and takes it back unless it fails. */
+  *takeEachStep(): Generator<RunStep> {
+    const { length } = this;
+    for (const action of this.#model.actions) {
+      let choices: readonly RunStep["args"][] = [];
+      const listChoices = (all: typeof choices) => {
+        choices = all;
+        return [];
+      };
+      if (this.#tryAction(action, listChoices)) yield this.steps.at(-1)!;
+      for (const args of choices) {
+        if (!this.#tryAction(action, () => [args])) continue;
+        yield this.steps.at(-1)!;
+        this.truncate(length);
+      }
+    }
+  }
+
   /** Returns a run from the same initial state that takes those of the steps which are enabled in turn. */
   retrace(steps: readonly ChosenStep[]): CounterRun {
     const run = new CounterRun(this.#model, this.#initialIndex);
