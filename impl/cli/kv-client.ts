@@ -32,7 +32,7 @@ import {
   parseTlsFlags,
   requireFlag,
 } from "./parse-flags.ts";
-import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./request.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, printFailure, printResult } from "./request.ts";
 import { printStoredValue } from "./stored-value.ts";
 
 const logProtocols = { raft, "multi-paxos": multiPaxos, zab, "primary-backup": primaryBackup };
@@ -85,10 +85,7 @@ const runKvCommand = async <A extends Answer>(
   );
   try {
     const answer = await send(store);
-    const output: Output | undefined =
-      answer.type === "refused"
-        ? [EXIT_NOT_DONE, `refused: ${answer.why}`]
-        : formatAnswer?.(answer);
+    const output = formatAnswer?.(answer);
     if (output === undefined) return EXIT_DONE;
     const [status, text, printSuccess] = output;
     if (text === undefined && !flags.json) return status;
@@ -101,12 +98,7 @@ const runKvCommand = async <A extends Answer>(
     );
   } catch (error) {
     if (!(error instanceof RequestFailed)) throw error;
-    return printResult(
-      EXIT_UNKNOWN,
-      error.message,
-      { type: "no-answer", why: error.message, sent: error.outcome === "unknown" },
-      flags,
-    );
+    return printFailure(error, flags, ({ why }) => `refused: ${why}`, key);
   } finally {
     await store.close();
   }
@@ -201,7 +193,7 @@ export const kvWatch = ([prefix = ""]: readonly string[], flags: KvWatchFlags): 
       }
     } catch (error) {
       if (!(error instanceof WatchCompacted)) throw error;
-      return { type: "refused", why: error.message };
+      throw new RequestFailed(0, "refused", error.message);
     }
     return { type: "keys", keys: [] };
   };

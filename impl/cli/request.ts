@@ -82,3 +82,18 @@ export const printResult = (
   else printToStderr(`${suggestClient(text)}quorate: ${text}\n`);
   return status;
 };
+
+/** Prints why a call of the kit's client has failed, and returns the exit status. */
+export const printFailure = (
+  { message, outcome, refusal }: RequestFailed,
+  flags: AskFlags,
+  formatRefusal: (answer: { readonly type: "refused"; readonly why: string }) => string,
+  key?: string,
+): number => {
+  if (refusal === undefined) {
+    const answer: NoAnswer = { type: "no-answer", why: message, sent: outcome === "unknown" };
+    return printResult(EXIT_UNKNOWN, message, answer, flags);
+  }
+  const answer = { type: "refused", why: refusal } as const;
+  return printResult(EXIT_NOT_DONE, formatRefusal(answer), { key, ...answer }, flags);
+};

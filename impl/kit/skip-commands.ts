@@ -3,8 +3,10 @@
 // Such a command may have changed the state halfway, so catching its error is not enough. The log is
 // replayed again without it. A command that does not throw is never left out, because its client
 // may have been told that it ran.
+
 import { BackupError } from "../runtime/backup-error.ts";
 import type { ReplicaObserver } from "./machine/replica.ts";
+import { SKIPPED_BY_RESTORE } from "./refusals.ts";
 import type { Tagged } from "./schema.ts";
 import { ApplyError } from "./state-machine.ts";
 
@@ -18,7 +20,7 @@ export interface FailedWrite {
   readonly message: string;
 }
 
-const SKIPPED = { type: "refused", why: "the command threw, and a restore skipped it" } as Tagged;
+const SKIPPED = { type: "refused", why: SKIPPED_BY_RESTORE } as Tagged;
 
 /** One replay of a log, which omits some writes and notes which of the others throw. */
 export class WriteFilter {

@@ -27,11 +27,8 @@ export const toClientReply = <Result>(effect: {
 export const isRefusedCopy = (reply: unknown): reply is NoAnswer =>
   isNoAnswer(reply) && reply.isOnArrival === true && !reply.canRetry;
 
-/** Returns the result that a program sees for a refusal. */
-export const toRefusal = ({ why }: NoAnswer): { type: "refused"; why: string } => ({
-  type: "refused",
-  why,
-});
+/** Returns the result for a refusal. kit/refusals.ts explains the mark. */
+export const toRefusal = ({ why }: NoAnswer): object => ({ type: "refused", why, isFromKit: true });
 
 /** Identifies the writes that share one result, if the command has an idempotency key. */
 export const findWriteKey = (command: { readonly type: string }): string | undefined =>

@@ -128,5 +128,6 @@ const RETRY_DELAY_MS = 100;
 
 const toFailedResult = (error: unknown): Tagged | undefined => {
   if (!(error instanceof RequestFailed)) throw error;
-  return error.outcome === "not-sent" ? { type: "refused" } : undefined;
+  const refusal = { type: "refused", why: error.refusal ?? error.message };
+  return error.outcome === "not-sent" ? refusal : undefined;
 };

@@ -189,7 +189,7 @@ export const coordinated = <Name extends string>(
           `${JSON.stringify(unknownName)} is not a participant. Use one of: ${Object.keys(managers).join(", ")}`,
         );
       const begun = await log.begin({ participants, patience: patienceMs });
-      if (begun.type !== "begun") throw new RangeError("why" in begun ? begun.why : begun.type);
+      if (begun.type !== "begun") throw new RangeError(begun.type);
       const { transaction } = begun;
       const preparations = participants.map((name) =>
         prepare(transaction, name, work[name] as string, patienceMs),

@@ -4,6 +4,7 @@
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
 import { createLenientChecks } from "../../kit/lenient-checks.ts";
+import { refusalFields } from "../../kit/refusals.ts";
 import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import type { TransactionKey } from "./transaction-id.ts";
 import { PRESUMED } from "./variants.ts";
@@ -248,7 +249,11 @@ export const commitSchema = {
     resolved: {},
     unavailable: { why: text },
     /** Retrying will not help. `outcome` is set if the transfer may have run in the past. */
-    refused: { why: text, outcome: z.literal("unknown").optional(), prefix: text.optional() },
+    refused: {
+      ...refusalFields,
+      outcome: z.literal("unknown").optional(),
+      prefix: text.optional(),
+    },
   },
   /** `transaction` is a transaction's timeout in either role. `locked` is a retry's backoff. */
   timers: { transaction: { key: text }, locked: { key: text } },

@@ -6,8 +6,10 @@
  * Source: Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
  * Spec:   specs/consensus/cas-paxos/cas-paxos.ts, for one key.
  */
+
 import { dictionary, interval, name, natural, text, z } from "../../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../../kit/protocol.ts";
+import { refusalFields } from "../../kit/refusals.ts";
 import { type Rejoining, rejoining, rejoiningSchema } from "../../kit/rejoining.ts";
 import { schema, type Union } from "../../kit/schema.ts";
 import { defineLimit } from "../../runtime/limit.ts";
@@ -62,7 +64,7 @@ export const casPaxosSchema = schema({
     different: { value },
     /** Too few nodes accepted in time. The change may have happened, or may still happen. */
     unknown: {},
-    refused: { why: z.string() },
+    refused: refusalFields,
   },
   timers: { retry: { round: natural }, ...rejoinFields.timers },
 });

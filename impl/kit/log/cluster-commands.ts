@@ -1,8 +1,10 @@
 // The administrative commands of a replicated log, which list and change its members and move its
 // leadership. They are added to those of whatever state machine it carries.
+
 import { z } from "zod";
 import { isAddress } from "../../runtime/tcp/address.ts";
 import { node } from "../fields.ts";
+import { refusalFields } from "../refusals.ts";
 import type { Tagged, Union, Variants } from "../schema.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 
@@ -56,7 +58,7 @@ export const clusterResults = {
     ),
   },
   leader: { id: node },
-  refused: { why: z.string() },
+  refused: refusalFields,
 };
 
 export type ClusterCommand = Union<typeof clusterCommands>;

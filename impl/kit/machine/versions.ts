@@ -4,10 +4,12 @@
 // The first command of a log decides the first version, and an `$upgrade` command in the log raises
 // it. The supervisor submits that once every node has the new code. Until then, nodes with the new
 // code run its `previous` machine.
+
 import { z } from "zod";
 import { isDeepEqual } from "../../runtime/plain-data.ts";
 import { clock } from "../clock.ts";
 import { type CommandParser, createCommandParser, parseOmitted } from "../command-parser.ts";
+import { VERSION_REFUSAL } from "../refusals.ts";
 import { type Tagged, unionOf, type Variants } from "../schema.ts";
 import { type AnyStateMachine, ApplyError, applyCommand, listVersions } from "../state-machine.ts";
 import { requireSync } from "../synchronous.ts";
@@ -301,10 +303,6 @@ export const parseForVersion = (
   const parsed = parse(input);
   return typeof parsed === "string" ? `${context}: ${parsed}. ${advice}` : parsed;
 };
-
-/** Stored results have no other mark than this text, so it must not change. */
-const VERSION_REFUSAL =
-  /^the cluster runs version (\d+) of .*\. (Try again once all nodes have version \d+|Upgrade the client|Send it again)\.$/s;
 
 /** If a result is a refusal because of versions, returns the version that was active. */
 export const findRefusingVersion = (result: Tagged): number | undefined => {

@@ -22,7 +22,7 @@ export const routerCommands = {
 };
 
 type Result = Union<(typeof hashPartitioningSchema)["results"]>;
-type RouterReply<T> = Promise<Extract<Result, { readonly type: T | "refused" }>>;
+type RouterReply<T> = Promise<Extract<Result, { readonly type: T }>>;
 type Fields<T extends keyof typeof routerCommands> = CommandInput<(typeof routerCommands)[T]>;
 type Table = Extract<Result, { readonly type: "table" }>;
 type Connection = Client<typeof hashPartitioningSchema>;
@@ -37,7 +37,7 @@ export interface SlotRange {
   readonly owner: string;
 }
 
-/** A client of `hashPartitioning`. Calls reject with `RequestFailed` if they time out. */
+/** A client of `hashPartitioning`. Calls reject with `RequestFailed` if refused or timed out. */
 export interface Router {
   /** Reads a row. The value is null if there is no such row. */
   get(row: Fields<"get">): RouterReply<"value">;
@@ -123,14 +123,11 @@ export const connectRouter = (options: ClientOptions): Router => {
     }),
     move: async (fields) => {
       const { data, error } = z.strictObject(routerCommands.move).safeParse(fields);
-      if (error !== undefined) return { type: "refused", why: formatIssues(error) };
+      if (error !== undefined) throw new RequestFailed(0, "refused", formatIssues(error));
       const { first, last = first, to } = data;
       if (last < first)
-        return { type: "refused", why: `last: ${last} is before the first slot, ${first}` };
-      for (let slot = first; slot <= last; slot++) {
-        const result = await route(slot, "move", { slot, to });
-        if (result.type === "refused") return result;
-      }
+        throw new RequestFailed(0, "refused", `last: ${last} is before the first slot, ${first}`);
+      for (let slot = first; slot <= last; slot++) await route(slot, "move", { slot, to });
       return { type: "arrived" };
     },
     close: async () => {

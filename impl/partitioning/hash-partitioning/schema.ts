@@ -1,7 +1,9 @@
 // The settings, messages, log records, commands and state of the hash-partitioned store.
+
 import { interval, name, natural, node as nodeName, text, z } from "../../kit/fields.ts";
 import { type Paging, pageLimit, withMore } from "../../kit/paged-list.ts";
 import type { Node } from "../../kit/protocol.ts";
+import { refusalFields } from "../../kit/refusals.ts";
 import { schema } from "../../kit/schema.ts";
 import { hashText } from "../hash.ts";
 
@@ -95,7 +97,7 @@ export const hashPartitioningSchema = schema({
     ask: { to: nodeName, redirected: move },
     /** The key or slot is in flight. Retry later. */
     moving: {},
-    refused: { why: z.string() },
+    refused: refusalFields,
   },
   timers: { again: {} },
 });

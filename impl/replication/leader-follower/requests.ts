@@ -8,6 +8,7 @@ import { applyOnce } from "../../kit/log/sessions.ts";
 import type { Replica } from "../../kit/machine/replica.ts";
 import { isReadCommand, runUnloggedRead, toLoggedCommand } from "../../kit/machine/versions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
+import { createRefusal } from "../../kit/refusals.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { deepCopy } from "../../kit/values.ts";
@@ -60,7 +61,7 @@ export const serveRead = (
   if (readConcern === undefined) return submitRequest(node, request, command);
   if (readConcern !== "local" && state.copies <= config.nodes.length / 2) {
     const why = `readConcern: ${readConcern} needs writes on a majority, but the mode ${config.mode} waits for ${state.copies} of ${config.nodes.length} nodes; use local, or the mode majority`;
-    return node.reply(request, { type: "refused", why } as never);
+    return node.reply(request, createRefusal(machine.results, why) as never);
   }
   if (readConcern === "linearizable") return submitRequest(node, request, command);
   const visible = readConcern === "local" ? previewUncommitted(state, machine) : state;

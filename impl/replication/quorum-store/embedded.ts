@@ -14,13 +14,11 @@ import { store } from "./store.ts";
 import { wire } from "./validation.ts";
 
 type CommandFields<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
-type Answer<T extends Result["type"]> = Promise<
-  Extract<Result, { type: T | "unavailable" | "refused" }>
->;
+type Answer<T extends Result["type"]> = Promise<Extract<Result, { type: T | "unavailable" }>>;
 
 /**
- * A client of a quorum store. A call rejects with `RequestFailed` if no answer arrives. The error's
- * `outcome` says whether the change may have happened.
+ * A client of a quorum store. A call rejects with `RequestFailed` if it is refused or no answer
+ * arrives. The error's `outcome` says whether the change may have happened.
  */
 export interface Store {
   /** Reads a key. The value is null if the key does not exist. */

@@ -1,7 +1,9 @@
 // The quorum store's settings, messages, log records, commands and results, and their types.
+
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
 import { PAGES_OF_KEYS, pageLimit, withMore } from "../../kit/paged-list.ts";
+import { refusalFields } from "../../kit/refusals.ts";
 import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
 
@@ -185,7 +187,7 @@ export const quorumStoreSchema = {
     /** Nothing was written. */
     unavailable: { why: text },
     /** The command is invalid, so retrying will not help. */
-    refused: { why: text },
+    refused: refusalFields,
   },
   timers: { operation: { number: natural }, catchUp: {} },
 } satisfies Schema;

@@ -6,21 +6,24 @@ const OUTCOME_TEXT = {
   refused: "it was not done",
 } as const;
 
-/** A request got no result. Check `outcome` before retrying it. */
+/** A request was refused, or got no answer. Check `outcome` before retrying it. */
 export class RequestFailed extends Error {
   override readonly name = "RequestFailed";
-  /** The sequence number of the request within its session. */
+  /** The sequence number of the request within its session, or 0 if that is not known. */
   readonly seq: number;
   /**
    * - `unknown`: the command may have taken effect, or may still do so.
-   * - `not-sent`: it did not take effect, because it reached no node or was rejected as invalid.
+   * - `not-sent`: it did not take effect, because it reached no node or was refused.
    */
   readonly outcome: "unknown" | "not-sent";
+  /** Why the request was refused, if it was. It then did not take effect. */
+  readonly refusal: string | undefined;
 
   constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string, cause?: Error) {
     super(`${why.replace(/\.$/, "")}: ${OUTCOME_TEXT[outcome]}`, cause && { cause });
     this.seq = seq;
     this.outcome = outcome === "refused" ? "not-sent" : outcome;
+    this.refusal = outcome === "refused" ? why : undefined;
   }
 }
 

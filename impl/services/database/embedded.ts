@@ -4,7 +4,7 @@ import {
   CLIENT_OPTION_NAMES,
   type ClientOptions,
   type CommandInput,
-  connect,
+  openRequests,
 } from "../../kit/client.ts";
 import { createNodeHandle, type NodeHandle } from "../../kit/node-handle.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
@@ -64,7 +64,6 @@ export interface ConnectOptions extends ClientOptions {
 /** Connects to the nodes of a running database. */
 export const connectDatabase = ({ isolation, ...options }: ConnectOptions): Database => {
   rejectUnknownOptions(options, [...CLIENT_OPTION_NAMES, "isolation"]);
-  const { close, ...calls } = connect(database, options);
-  const groups = createGroupClient(({ type, ...fields }) => calls[type](fields as never));
-  return openDatabase(groups, { close, isolation });
+  const { request, close } = openRequests(database, options);
+  return openDatabase(createGroupClient(request), { close, isolation });
 };

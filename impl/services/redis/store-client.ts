@@ -135,9 +135,7 @@ export const createRedisStore = (node: KeyValueNode): RedisStore => {
     const distribute = await node.run({ calls: asMutable(commands), ...times, ...options });
     if (distribute.type === "replies") return distribute.replies;
     if (distribute.type === "changed") return undefined;
-    throw new Error(
-      "why" in distribute ? distribute.why : `the store answers with ${distribute.type}`,
-    );
+    throw new Error("the store gave an unexpected answer");
   };
   const done = async (commands: readonly CommandArgs[]): Promise<readonly Reply[]> =>
     (await run(commands)) ?? [];
@@ -153,9 +151,7 @@ export const createRedisStore = (node: KeyValueNode): RedisStore => {
     }
     if (distribute.type === "expired") return done(commands);
     if (distribute.type === "replies") return distribute.replies;
-    throw new Error(
-      "why" in distribute ? distribute.why : `the store answers with ${distribute.type}`,
-    );
+    throw new Error("the store gave an unexpected answer");
   };
 
   return {

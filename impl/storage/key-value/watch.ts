@@ -37,8 +37,7 @@ export class WatchCompacted extends Error {
 type WatchResult =
   | { readonly type: "changes"; readonly changes: readonly Change[]; readonly cursor: Cursor }
   | { readonly type: "compacted"; readonly oldest: number }
-  | { readonly type: "expired" }
-  | { readonly type: "refused"; readonly why: string };
+  | { readonly type: "expired" };
 
 /** A write without effect, which logs the time so that keys expire. */
 export const ADVANCE_TIME: Tagged = { type: "run", calls: [["EXISTS", ""]] } as Tagged;
@@ -64,7 +63,6 @@ export const openWatch: OpenFeed<WatchOptions, Change> = (request, options = {})
 
   return (async function* () {
     for (let result = await first; !signal?.aborted; result = await poll()) {
-      if (result.type === "refused") throw new Error(`The watch was refused: ${result.why}`);
       if (result.type === "compacted")
         throw new WatchCompacted((cursor?.[0] ?? 0) + 1, result.oldest);
       if (result.type === "expired") await request(ADVANCE_TIME);

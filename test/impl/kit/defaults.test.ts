@@ -8,6 +8,7 @@ import { protocol } from "../../../impl/kit/protocol.ts";
 import { schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
+import { awaitRefusal } from "../../support/await-refusal.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const doublingSchema = schema({
@@ -64,11 +65,10 @@ test("state machine calls apply defaults, and an invalid value is refused with i
   expect(await node.double()).toEqual({ type: "total", total: 42 });
   expect(await client.scale({ of: 4 })).toEqual({ type: "total", total: 8 });
   // @ts-expect-error: this field has no default.
-  expect(await client.scale({ by: 4 })).toMatchObject({ type: "refused" });
-  expect(await client.scale({ of: -4 })).toEqual({
-    type: "refused",
-    why: "of: Too small: expected number to be >=0 (got -4)",
-  });
+  await awaitRefusal(client.scale({ by: 4 }));
+  expect(await awaitRefusal(client.scale({ of: -4 }))).toEqual(
+    "of: Too small: expected number to be >=0 (got -4)",
+  );
   await client.close();
   await node.close();
 });

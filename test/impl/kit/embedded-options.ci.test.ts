@@ -242,10 +242,10 @@ test("each command has its own result type", () => {
   >["type"];
   const store = raft(keyValue);
   type Store = Client<typeof store.schema>;
-  expectTypeOf<TypeOf<Store["get"]>>().toEqualTypeOf<"value" | "refused">();
-  expectTypeOf<TypeOf<Store["cas"]>>().toEqualTypeOf<"value" | "different" | "refused">();
-  expectTypeOf<TypeOf<Store["list"]>>().toEqualTypeOf<"keys" | "refused">();
-  expectTypeOf<TypeOf<Store["transfer-leadership"]>>().toEqualTypeOf<"leader" | "refused">();
+  expectTypeOf<TypeOf<Store["get"]>>().toEqualTypeOf<"value">();
+  expectTypeOf<TypeOf<Store["cas"]>>().toEqualTypeOf<"value" | "different">();
+  expectTypeOf<TypeOf<Store["list"]>>().toEqualTypeOf<"keys">();
+  expectTypeOf<TypeOf<Store["transfer-leadership"]>>().toEqualTypeOf<"leader">();
   const other = zab(keyValue);
-  expectTypeOf<TypeOf<Client<typeof other.schema>["list"]>>().toEqualTypeOf<"keys" | "refused">();
+  expectTypeOf<TypeOf<Client<typeof other.schema>["list"]>>().toEqualTypeOf<"keys">();
 });

@@ -6,6 +6,7 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/storage/key-value/key-value.ts";
+import { awaitRefusal } from "../../support/await-refusal.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 test("an embedded node serves direct calls and keeps its data across a restart", async () => {
@@ -50,10 +51,7 @@ test("three embedded nodes in one process form a cluster", async () => {
     value: "green",
   });
   expect(await c.get({ key: "colour" })).toEqual({ type: "value", value: "green" });
-  expect(await c.get({ key: "" })).toMatchObject({
-    type: "refused",
-    why: expect.stringContaining("key"),
-  });
+  expect(await awaitRefusal(c.get({ key: "" }))).toEqual(expect.stringContaining("key"));
   await Promise.all([a, b, c].map((node) => node.close()));
 });
 

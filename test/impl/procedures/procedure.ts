@@ -61,7 +61,7 @@ export const ask = (site: Site, via: string, command: string, fields: object = {
   isCommand: true,
   run: async () => {
     const result = await site.nodes[via][command](fields);
-    assert(!["refused", "too-few"].includes(result?.type), JSON.stringify(result));
+    assert.notEqual(result?.type, "too-few", JSON.stringify(result));
   },
 });
 

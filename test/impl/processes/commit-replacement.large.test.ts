@@ -104,7 +104,7 @@ test.each(sampleEvenly(Object.entries(BALANCE_AFTER), 1))(
 
     // Kill the coordinator before the shop's vote reaches it. Both stores end up prepared.
     const release = hold("prepare");
-    const bought = buy("lamp");
+    const bought = buy("lamp").catch((error: unknown) => error);
     await eventually(orders).toEqual(["1.1.prepared"]);
     await eventually(balanceOfAnn).toContain("locked");
     await kill(nodes.till);
@@ -118,7 +118,10 @@ test.each(sampleEvenly(Object.entries(BALANCE_AFTER), 1))(
     expect((await empty.ended).status).toBe(EXIT.usage);
     expect(empty.stderr()).toMatch(/--replace.*quorate in-doubt list/);
     await waitUntilReady(run("till", "new", "--replace"));
-    expect(await bought).toMatchObject({ type: "refused", outcome: "unknown" });
+    expect(await bought).toMatchObject({
+      outcome: "unknown",
+      message: expect.stringContaining("before the coordinator was replaced"),
+    });
 
     // The replacement lists the transaction as in doubt.
     const inDoubt = (...args: string[]) => runCommand("in-doubt", ...args, ...at("till"));

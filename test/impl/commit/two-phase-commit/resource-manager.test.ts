@@ -1,4 +1,5 @@
 // Real nodes, of which one store keeps accounts and another passes orders to a resource manager.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -7,6 +8,7 @@ import {
   type StartedCommitNode,
   startCommitNode,
 } from "../../../../impl/entries/two-phase-commit.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 
@@ -313,10 +315,9 @@ test("work is refused for a store without a resource manager, and for an unknown
   const sendWork = (store: string) =>
     till.transaction({ ...accounts, id: store, work: [{ store, work: "lamp" }] });
   expect(await sendWork("bank")).toEqual({ type: "aborted", reason: "refused", store: "bank" });
-  expect(await sendWork("moon")).toMatchObject({
-    type: "refused",
-    why: 'work[0].store: "moon" is not one of the stores bank, shop',
-  });
+  expect(await awaitRefusal(sendWork("moon"))).toEqual(
+    'work[0].store: "moon" is not one of the stores bank, shop',
+  );
 });
 
 test("a transaction of work alone runs once, and half of a transfer is refused", async () => {
@@ -327,12 +328,12 @@ test("a transaction of work alone runs once, and half of a transfer is refused",
   const { transaction } = await start("till");
   expect(await transaction(order)).toEqual({ type: "committed" });
   expect(await transaction({ ...order, id: "again" })).toMatchObject({ reason: "refused" });
-  expect(await transaction({ ...order, work: [{ store: "shop", work: "sofa" }] })).toMatchObject({
-    why: expect.stringContaining("was another transfer"),
-  });
-  expect(await transaction({ id: "empty", work: [] })).toMatchObject({
-    why: expect.stringContaining("needs work for at least one store"),
-  });
+  expect(
+    await awaitRefusal(transaction({ ...order, work: [{ store: "shop", work: "sofa" }] })),
+  ).toEqual(expect.stringContaining("was another transfer"));
+  expect(await awaitRefusal(transaction({ id: "empty", work: [] }))).toEqual(
+    expect.stringContaining("needs work for at least one store"),
+  );
   // @ts-expect-error: an amount needs its accounts.
   await expect(transaction({ ...order, id: "half", amount: 5 })).rejects.toThrow("from");
   await until("the shop has finished", () => shop.reserved.size === 0);

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos, connect, start } from "../../../../impl/entries/cas-paxos.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 test.each([
@@ -18,7 +19,7 @@ test.each([
     const [key, value] = ["k", "€".repeat(max)];
     await client.put({ key, value });
     const why = `value: must have at most ${max} UTF-16 units, but has ${max + 1}`;
-    expect(await client.put({ key, value: `${value}x` })).toEqual({ type: "refused", why });
+    expect(await awaitRefusal(client.put({ key, value: `${value}x` }))).toBe(why);
     expect((await client.cas({ key, expected: value, value })).type).toBe("value");
   },
 );

@@ -17,6 +17,7 @@ import {
   slotOf,
   start,
 } from "../../../../impl/entries/hash-partitioning.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { testTable } from "../../kit/conformance.ts";
 
@@ -125,18 +126,17 @@ test("a router finds rows written during a move, and reports invalid moves and a
     });
 
   // There is no node z, and no slot 256.
-  expect(await operator.move({ first: 0, to: "z" })).toEqual({
-    type: "refused",
-    why: 'to: "z" is not one of the nodes: a, b',
-  });
-  expect(await operator.move({ first: 256, to: "a" })).toMatchObject({ type: "refused" });
+  expect(await awaitRefusal(operator.move({ first: 0, to: "z" }))).toEqual(
+    'to: "z" is not one of the nodes: a, b',
+  );
+  await awaitRefusal(operator.move({ first: 256, to: "a" }));
   // A key holds about a million characters, so exactly one of these 16 rows does not fit.
-  const largePuts = await Promise.all(
+  const largePuts = await Promise.allSettled(
     [..."0123456789abcdef"].map((sort) =>
       router.put({ key: "large", sort, value: "v".repeat(65_536) }),
     ),
   );
-  expect(largePuts.filter(({ type }) => type === "refused")).toEqual([
-    { type: "refused", why: expect.stringContaining("the key is full") },
+  expect(largePuts.filter(({ status }) => status === "rejected")).toMatchObject([
+    { reason: { refusal: expect.stringContaining("the key is full") } },
   ]);
 });

@@ -3,7 +3,6 @@
 // Unlike a `Site`, they can run two nodes of one name, and a node may fail to start. A host is a
 // letter, and a string names several. A capital is a second machine with the same node name, such
 // as one in staging: "abC" is a and b of production, and c of staging.
-import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { backup, restore } from "../../../../impl/kit/backup.ts";
@@ -173,8 +172,7 @@ export class Hosts {
   ask(via: string, command: string, fields: object): Promise<void> {
     this.#world.note(`OPERATOR: ${command} ${JSON.stringify(fields)} at ${via}`);
     return eventually(async () => {
-      const result = await this.nodes[via][command](fields);
-      assert.notEqual(result?.type, "refused", result?.why);
+      await this.nodes[via][command](fields);
     });
   }
 
@@ -185,8 +183,8 @@ export class Hosts {
   /** Sends one `add-member`, which may fail. A refusal counts as a complaint. */
   async tryAddMember(host: string): Promise<void> {
     const result = this.nodes.a?.["add-member"]({ id: host, address: addressOf(host) }).then(
-      (answer: Untyped) => answer?.why,
-      String,
+      () => undefined,
+      (error: Untyped) => error.refusal ?? String(error),
     );
     const why = await Promise.race([result, sleep(USE_MS)]);
     if (why) this.#complain("a", why);

@@ -47,10 +47,14 @@ const accounts: SlipService = {
   read: async (node, keys) => {
     if (node.id === "a") return [];
     const readBalance = async (account: string): Promise<number | null> => {
-      const { type, amount, why } = await node.balance({ account });
-      if (type === "refused" && /account/.test(why)) return null;
-      assert.equal(type, "balance");
-      return amount;
+      try {
+        const { type, amount } = await node.balance({ account });
+        assert.equal(type, "balance");
+        return amount;
+      } catch (error) {
+        if (/account/.test((error as { refusal?: string }).refusal ?? "")) return null;
+        throw error;
+      }
     };
     const movedCoins = Math.abs(((await readBalance("purse")) ?? PURSE) - PURSE);
     const balances = await Promise.all(keys.map(readBalance));

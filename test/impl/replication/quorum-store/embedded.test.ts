@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import { connectStore, startStore } from "../../../../impl/entries/quorum-store.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 test("startStore serves every command, and keeps its data across a restart", async () => {
@@ -42,10 +43,9 @@ test("startStore serves every command, and keeps its data across a restart", asy
     keys: ["size"],
     more: true,
   });
-  expect(await reopened.list({ most: -1 })).toMatchObject({
-    type: "refused",
-    why: expect.stringContaining("1 to 10000"),
-  });
+  expect(await awaitRefusal(reopened.list({ most: -1 }))).toEqual(
+    expect.stringContaining("1 to 10000"),
+  );
   await reopened.close();
 });
 

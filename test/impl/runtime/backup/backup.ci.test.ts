@@ -1,5 +1,6 @@
 // Backups of running clusters and of stopped nodes, and the clusters that are restored from them.
 // `planCluster` picks a free address and a folder for each node.
+
 import { existsSync, readdirSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos } from "../../../../impl/consensus/cas-paxos/cas-paxos.ts";
@@ -14,6 +15,7 @@ import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { createAuthority } from "../tcp/certificates.ts";
 import {
@@ -154,13 +156,15 @@ test("a client's certificate allows neither a backup nor a change of the members
   );
   onTestFinished(async () => void (await stopAll([asClient, asAdmin])));
   const [address] = (await planCluster("b")).at;
-  for (const result of await Promise.all([
-    asClient["add-member"]({ id: "b", address }),
-    asClient["remove-member"]({ id: "a" }),
-    asClient["replace-member"]({ id: "a", by: "b", address }),
-    asClient["transfer-leadership"]({}),
-  ]))
-    expect(result).toEqual({ type: "refused", why: expect.stringContaining("OU=quorate-admin") });
+  for (const why of await Promise.all(
+    [
+      asClient["add-member"]({ id: "b", address }),
+      asClient["remove-member"]({ id: "a" }),
+      asClient["replace-member"]({ id: "a", by: "b", address }),
+      asClient["transfer-leadership"]({}),
+    ].map(awaitRefusal),
+  ))
+    expect(why).toContain("OU=quorate-admin");
   expect(await asClient.members()).toMatchObject({ members: [{ id: "a" }] });
   expect(await asAdmin["transfer-leadership"]({ to: "a" })).toEqual({ type: "leader", id: "a" });
 });

@@ -25,7 +25,7 @@ interface Subject {
 
 const expectType = async (type: string, request: Promise<Untyped>): Promise<Untyped> => {
   const result = await request;
-  assert.equal(result.type, type, result.why);
+  assert.equal(result.type, type);
   return result;
 };
 

@@ -1,6 +1,8 @@
 // What a node does and says when its identity is in doubt, in virtual time.
+
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { v1 as bank } from "../../kit/machine/bank.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
@@ -118,9 +120,9 @@ test("add-member confirms a voter that is down, but not one that runs on another
     await cluster.stop("c");
     expect((await addMember(cluster, "c")).type).toBe("members");
     await startEmpty(cluster, "c", "ab");
-    expect((await addMember(cluster, "c")).why).toContain("another disk");
+    expect(await awaitRefusal(addMember(cluster, "c"))).toContain("another disk");
     await sleep(6_000);
-    expect((await addMember(cluster, "c")).why).toContain("another disk");
+    expect(await awaitRefusal(addMember(cluster, "c"))).toContain("another disk");
     expect(await readAlarms(cluster, "c")).toContain("still a member, with another disk");
     await cluster.stop("c");
     await cluster.nodes.a["remove-member"]({ id: "c" });

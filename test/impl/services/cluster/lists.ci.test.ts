@@ -1,10 +1,12 @@
 // `list` returns everything, or says whether its limit has left something out, in virtual time.
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startDatabase } from "../../../../impl/entries/database.ts";
 import { connectRouter, hashPartitioning } from "../../../../impl/entries/hash-partitioning.ts";
 import { connectStore, startStore } from "../../../../impl/entries/quorum-store.ts";
 import { connect, keyValue, raft, start } from "../../../../impl/entries/raft.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import type { Untyped } from "../../kit/machine/logs.ts";
 import { addressOf, withCluster } from "./cluster.ts";
 
@@ -92,6 +94,5 @@ test("a list travels in pages, which all take the options of the call", () =>
     const listing = a.list({}, { signal: aborter.signal });
     aborter.abort();
     await expect(listing).rejects.toThrow("aborted");
-    for (const most of [-1, 1.5, 2_000.5, "9"])
-      expect(await a.list({ most })).toMatchObject({ type: "refused" });
+    for (const most of [-1, 1.5, 2_000.5, "9"]) await awaitRefusal(a.list({ most }));
   }));

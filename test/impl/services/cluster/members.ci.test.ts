@@ -1,8 +1,10 @@
 // Which nodes belong to a cluster after its members have changed or diverged, in virtual time.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openLineage } from "../../../../impl/runtime/identity/lineage.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { v1 as bank } from "../../kit/machine/bank.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";
@@ -134,7 +136,7 @@ test("a removal is refused if it relies on a node that stopped a moment ago", ()
     await cluster.nodes.a["transfer-leadership"]({ to: "a" });
     await sleep(1_000);
     await cluster.stop("b");
-    const { why } = await cluster.nodes.a["remove-member"]({ id: "c" });
+    const why = await awaitRefusal(cluster.nodes.a["remove-member"]({ id: "c" }));
     expect(why).toContain("b is not responding");
     expect(await deposit(cluster, "c")).toBe(2);
   }));

@@ -69,7 +69,6 @@ export class Model {
     const result = await this.unlessEvicted(this.service.write(client, id, fields, options));
     // The write may have run, but only once. The client must now be able to make another.
     if (result === undefined) return this.write(client, fields);
-    assert.notEqual(result.type, "refused", `a valid write was refused: ${result.why}`);
     this.acknowledged.add(id);
     for (const { expected } of watchers) expected.add(id);
   }

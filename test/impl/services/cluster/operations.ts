@@ -1,5 +1,8 @@
 // What clients and operators do to a cluster in the model-based test.
+
 import assert from "node:assert/strict";
+import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { checkAlarms, checkReplicas, checkViews, checkWrites } from "./checks.ts";
 import { addressOf } from "./cluster.ts";
 import { ledgerV2 } from "./ledger.ts";
@@ -38,8 +41,7 @@ const requests: Record<string, Operation> = {
     when: mustServe,
     run: async (model, choose) => {
       const [id, fields] = [model.createId(), choose(model.service.invalid)];
-      const { type } = await model.service.write(chooseNode(model, choose), id, fields);
-      assert.equal(type, "refused", `a write with ${JSON.stringify(fields)} was not refused`);
+      await awaitRefusal(model.service.write(chooseNode(model, choose), id, fields));
       model.refused.add(id);
     },
   },
@@ -280,9 +282,14 @@ const shutDown = async (model: Model): Promise<void> => {
 
 /** Sends a command that only version 2 has. Returns whether it ran. */
 const tryNewCommand = async (model: Model, node: string, id: string): Promise<boolean> => {
-  const { type } = await model.cluster.nodes[node].import({ id, price: 1 }, { idempotencyKey: id });
-  if (type !== "refused") model.acknowledged.add(id);
-  return type !== "refused";
+  try {
+    await model.cluster.nodes[node].import({ id, price: 1 }, { idempotencyKey: id });
+  } catch (error) {
+    if (error instanceof RequestFailed && error.refusal !== undefined) return false;
+    throw error;
+  }
+  model.acknowledged.add(id);
+  return true;
 };
 
 /** Mends all links, starts all members, and writes through each of them. */

@@ -1,13 +1,19 @@
-// A write that is answered `refused` must never run, although nodes judge each copy of it alone.
+// A write that is refused must never run, although nodes judge each copy of it alone.
+
 import { describe, expect, test } from "vitest";
 import { replicated, z } from "../../../../impl/entries/kit.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
 import { disconnectClients, linkFaults } from "./virtual-network.ts";
 
 const IDS = ["a", "b", "c"];
-const REFUSED = { type: "refused", why: "the queue is full" };
+const QUEUE_IS_FULL = "the queue is full";
+const AT_LIMIT = {
+  outcome: "not-sent",
+  message: expect.stringContaining("refuses the writes of new ones"),
+};
 const UNKNOWN = {
   outcome: "unknown",
   message: expect.stringContaining("a repeat of the write was refused"),
@@ -29,7 +35,7 @@ const startQueue = async (cluster: Cluster) => {
       },
       list: ({ jobs }) => ({ type: "jobs", jobs }),
     },
-    admit: (_, command) => (command.type === "push" && rules.isFull ? REFUSED.why : command),
+    admit: (_, command) => (command.type === "push" && rules.isFull ? QUEUE_IS_FULL : command),
   });
   await cluster.create(IDS, queue);
   await cluster.nodes.a.list();
@@ -56,12 +62,15 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
       });
 
     test(
-      "the only copy of a write is refused, without any further field",
+      "the only copy of a write is refused",
       withClient(async (client, { rules }) => {
         rules.isFull = true;
-        expect(await client.push({ job: "x" })).toStrictEqual(REFUSED);
+        expect(await awaitRefusal(client.push({ job: "x" }))).toBe(QUEUE_IS_FULL);
         const push = () => client.push({ job: "x" }, { idempotencyKey: "key" });
-        expect(await Promise.all([push(), push()])).toStrictEqual([REFUSED, REFUSED]);
+        expect(await Promise.all([push(), push()].map(awaitRefusal))).toEqual([
+          QUEUE_IS_FULL,
+          QUEUE_IS_FULL,
+        ]);
         rules.isFull = false;
         expect((await push()).jobs).toEqual(["x"]);
       }),
@@ -121,10 +130,10 @@ test("copies that a restarted node turned away do not make a refusal unknown", (
     await cluster.stopAll();
     await cluster.start("a");
     rules.isFull = true;
-    const call = cluster.nodes.a.push({ job: "y" });
+    const call = awaitRefusal(cluster.nodes.a.push({ job: "y" }));
     await sleep(6_000);
     await cluster.start("b");
-    expect(await call).toEqual(REFUSED);
+    expect(await call).toBe(QUEUE_IS_FULL);
   }));
 
 test("a spare passes on the primary's refusal of a new session even if it has asked twice", () =>
@@ -136,10 +145,10 @@ test("a spare passes on the primary's refusal of a new session even if it has as
     const push = (id: string, idempotencyKey: string) =>
       toOutcome(cluster.nodes[id].push({ job: "x" }, { idempotencyKey }));
     for (const key of "123") await push(leader, key);
-    expect(await push(spare, "once")).toStrictEqual({ type: "refused", why: expect.any(String) });
+    expect(await push(spare, "once")).toEqual(AT_LIMIT);
     linkFaults.set(spare, "cut");
     const call = push(spare, "twice");
     await sleep(400);
     linkFaults.clear();
-    expect(await call).toMatchObject({ type: "refused" });
+    expect(await call).toEqual(AT_LIMIT);
   }));

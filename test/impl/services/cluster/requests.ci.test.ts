@@ -1,8 +1,10 @@
 // No request stops a node, and each is validated once, also during a rollout. Every test runs on all
 // replicated logs, in virtual time.
+
 import { describe, expect, test } from "vitest";
 import { z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { type LogName, logs, type Untyped } from "../../kit/machine/logs.ts";
 import { type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
@@ -34,8 +36,6 @@ const createList = (writes: Record<string, z.ZodType>, overrides: object = {}): 
     ...overrides,
   } as Untyped);
 };
-
-const refusal = (why: RegExp) => ({ type: "refused", why: expect.stringMatching(why) });
 
 const expectValues = async ({ nodes }: Cluster, values: unknown[]) => {
   for (const id of IDS) expect((await nodes[id].read()).value).toEqual(values);
@@ -111,7 +111,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
         ["text", "%a", /threw: URI malformed/],
         ["text", "%w", /threw: URI malformed/],
       ] as const)
-        expect(await cluster.nodes.b[command]({ value })).toEqual(refusal(why));
+        expect(await awaitRefusal(cluster.nodes.b[command]({ value }))).toMatch(why);
       await expectValues(cluster, []);
     }));
 
@@ -143,7 +143,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
       await a.future({ value: pastAtReplay });
       await a.cents({ value: 2 });
       await a.text({ value: "secret" });
-      expect(await a.text({ value: "spam" })).toEqual(refusal(/no spam/));
+      expect(await awaitRefusal(a.text({ value: "spam" }))).toMatch(/no spam/);
       await finishRollout(cluster);
       await expectValues(cluster, [pastAtReplay, 200, "***"]);
     }));
@@ -153,7 +153,7 @@ describe.each(Object.keys(logs) as LogName[])("%s", (log) => {
       const bonus = (id: string) =>
         cluster.nodes[id].bonus({ value: "x" }, { idempotencyKey: "key" });
       await beginRollout(cluster);
-      expect(await bonus("a")).toEqual(refusal(/Try again once all nodes have version 2/));
+      expect(await awaitRefusal(bonus("a"))).toMatch(/Try again once all nodes have version 2/);
       await finishRollout(cluster);
       expect(await Promise.all(IDS.map(bonus))).toMatchObject(IDS.map(() => ({ value: "x" })));
       await expectValues(cluster, ["x"]);
@@ -164,7 +164,7 @@ test("a key that a rollout refused can be used after large results have displace
   withCluster("raft", async (cluster) => {
     const bonus = () => cluster.nodes.a.bonus({ value: "x" }, { idempotencyKey: "key" });
     await beginRollout(cluster);
-    expect(await bonus()).toEqual(refusal(/Try again/));
+    expect(await awaitRefusal(bonus())).toMatch(/Try again/);
     await finishRollout(cluster);
     for (let i = 0; i < 10; i++) await cluster.nodes.a.bonus({ value: "y".repeat(9_000) });
     expect(await bonus()).toMatchObject({ value: "x" });
@@ -178,7 +178,7 @@ test("during a rollout, only a node with the new code refuses what the new schem
       "a",
       createList({ add: z.int().min(6) }, { version: 2, previous: lenient }),
     );
-    expect(await cluster.nodes.a.add({ value: 2 })).toEqual(refusal(/value/));
+    expect(await awaitRefusal(cluster.nodes.a.add({ value: 2 }))).toMatch(/value/);
     await cluster.nodes.b.add({ value: 3 });
     await expectValues(cluster, [3]);
   }));

@@ -3,10 +3,12 @@
 //
 // `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
 // Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
+
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PeerClocks } from "../../../../impl/kit/supervisor/peer-clocks.ts";
 import { systemEnvironment } from "../../../../impl/kit/system-environment.ts";
 import { keyValue } from "../../../../impl/storage/key-value/key-value.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { createCluster, eventually, testedLogs } from "../../kit/machine/clusters.ts";
 
 const DAY_MS = 86_400_000;
@@ -32,7 +34,9 @@ test.for(testedLogs)(
     node = await run("a", keyValue);
     await eventually(async () => expect((await node.get({ key: "lock" })).value).toBeNull());
     // Only a node may set the store's time back, and not a client.
-    expect((await node.put({ key: "k", value: "", rewind: true })).why).toMatch(/only a node/);
+    expect(await awaitRefusal(node.put({ key: "k", value: "", rewind: true }))).toMatch(
+      /only a node/,
+    );
   },
 );
 
