@@ -28,6 +28,17 @@ export const fourStores = instance(
   { name: "four-stores", symmetry: true, default: false, expect: { states: 177_898, generated: 2_288_766, depth: 28 } },
 );
 
+export const lostCommits = instance(
+  twoPhaseCommitReplacement,
+  { stores: 2, presumed: "abort", losesCommits: true },
+  { name: "lost-commits", symmetry: true, expect: { states: 21_106, generated: 212_339, depth: 22 } },
+);
+export const lostCommitAtOneStore = instance(
+  twoPhaseCommitReplacement,
+  { stores: 1, presumed: "abort", losesCommits: true },
+  { name: "lost-commit-at-one-store", expect: { states: 1_093, generated: 5_550, depth: 16 } },
+);
+
 const Store = presumedAbort.spec.state.log.keys;
 
 export const votesAtOnce = mutant(presumedAbort, "a new store votes in an earlier transaction", {
@@ -87,4 +98,34 @@ export const neverResolves = mutant(presumedAbort, "the operator can resolve not
 export const staysOut = mutant(presumedAbort, "a new store carries nothing out", {
   actions: { carryOut: { guard: { inDoubt: (s, { store }) => s.log[store] === "prepared" && s.lost.store !== store } } },
   breaks: "newStoreCommits",
+});
+
+export const abortsForgotten = mutant(lostCommitAtOneStore, "a store aborts work whose outcome it has forgotten", {
+  actions: {
+    sweep: { guard: { remembered: (s, { store, outcome }) => outcome === (s.who.forgot.has(store) ? "abort" : s.log[store]) } },
+  },
+  breaks: "agreement",
+  after: 8,
+});
+
+export const commitsForgotten = mutant(lostCommitAtOneStore, "a store commits work whose outcome it has forgotten", {
+  actions: {
+    sweep: {
+      guard: { remembered: (s, { store, outcome }) => outcome === (s.who.forgot.has(store) ? "commit" : s.log[store]) },
+    },
+  },
+  breaks: "agreement",
+  after: 6,
+});
+
+export const trustsPresumption = mutant(lostCommitAtOneStore, "a new store aborts what it holds because abort is presumed", {
+  actions: {
+    carryOut: {
+      guard: {
+        told: (s, { store, outcome }) => outcome === (s.who.acknowledged.has(store) ? "abort" : s.old.decision),
+      },
+    },
+  },
+  breaks: "agreement",
+  after: 8,
 });

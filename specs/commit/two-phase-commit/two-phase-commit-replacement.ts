@@ -6,18 +6,31 @@
  * nothing, a client may have been told either outcome, or the lost store may have applied one. An operator has to stop the old
  * coordinator, and find out which. The new coordinator never uses a transaction id that the old one may have used.
  *
+ * With `losesCommits`, work that a store has finished can turn up as prepared again: its resource manager loses the commit, or
+ * carries out a `prepare` after the abort. The two look the same, so a store repeats only an outcome that it remembers. For the
+ * same reason, a new store does not abort what it holds merely because a coordinator presumes an abort.
+ *
  * Source:     Designed for this project, based on two-phase-commit-recovery. Reports are interpreted as in cooperative
  *            termination: Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987,
  *            section 7.4.
- * Added:      The whole procedure for replacing a store or the coordinator.
+ * Added:      The whole procedure for replacing a store or the coordinator, and for finishing work that is prepared again.
  * Simplified: There is one transaction, which writes at all stores. Every step is durable immediately, and a decision may be
  *            received at any later time. One store and the coordinator are lost, once each. If the lost store had promised to
  *            ignore the old coordinator, the store that replaces it keeps that promise.
  */
 import { expectOneOf } from "../../expect-one-of.ts";
 import { boolean, type Id, ids, mapOf, oneOf, optional, type Read, range, record, setOf, spec } from "../../language/index.ts";
+import { given } from "../given.ts";
 
-export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number; presumed: "abort" | "commit" }) => {
+export const twoPhaseCommitReplacement = ({
+  stores,
+  presumed,
+  losesCommits = false,
+}: {
+  stores: number;
+  presumed: "abort" | "commit";
+  losesCommits?: boolean;
+}) => {
   expectOneOf("presumed", presumed, ["abort", "commit"]);
   const Store = ids("store", stores);
   const Outcome = oneOf("commit", "abort");
@@ -27,11 +40,22 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
   const state = {
     begun: range(0, 2),
     log: mapOf(Store, Log),
-    who: record({ voted: setOf(Store), acknowledged: setOf(Store), fenced: setOf(Store) }),
+    who: record({
+      voted: setOf(Store),
+      acknowledged: setOf(Store),
+      fenced: setOf(Store),
+      /** The stores whose finished work is prepared again, and those that have forgotten its outcome. */
+      ...given(losesCommits, () => ({ preparedAgain: setOf(Store), forgot: setOf(Store) })),
+    }),
     /** The new store is `blind` (it may have missed part of the transaction) unless it joined before the transaction began. */
     lost: record({ store: optional(Store), blind: boolean }),
     old: record({ decision: optional(Outcome), stopped: boolean }),
-    next: record({ phase: oneOf("none", "asking", "ready"), decision: optional(Outcome) }),
+    next: record({
+      phase: oneOf("none", "asking", "ready"),
+      decision: optional(Outcome),
+      /** Whether the decision rests only on a report that the transaction has ended. */
+      ...given(losesCommits, () => ({ presumes: boolean })),
+    }),
     report: mapOf(Store, optional(oneOf("empty", "prepared", "held", "commit", "abort", "blind", "ended"))),
     /** The outcomes that any store has applied. */
     done: setOf(Outcome),
@@ -47,6 +71,11 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
   const oldSays = (s: State) => (hasEnded(s) ? presumed : s.old.decision);
   const isTold = (s: State, store: Id<"store">, outcome: "commit" | "abort") =>
     s.done.has(outcome) || s.next.decision === outcome || (!s.who.fenced.has(store) && oldSays(s) === outcome);
+  /** Whether a store learns of an abort from a node that knows of it, and does not merely presume it. */
+  const isAbortCertain = (s: State, store: Id<"store">) =>
+    s.done.has("abort") ||
+    (s.next.decision === "abort" && !s.next.presumes) ||
+    (!s.who.fenced.has(store) && s.old.decision === "abort");
   const reported = (s: State, what: string | null) => Store.some((store) => s.report[store] === what);
 
   const proven = (s: State) => {
@@ -64,10 +93,10 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
     init: {
       begun: 0,
       log: "empty",
-      who: { voted: [], acknowledged: [], fenced: [] },
+      who: { voted: [], acknowledged: [], fenced: [], ...given(losesCommits, () => ({ preparedAgain: [], forgot: [] })) },
       lost: { store: null, blind: false },
       old: { decision: null, stopped: false },
-      next: { phase: "none", decision: null },
+      next: { phase: "none", decision: null, ...given(losesCommits, () => ({ presumes: false })) },
       report: null,
       done: [],
       outside: [],
@@ -106,7 +135,12 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
       },
       carryOut: {
         params: { store: Store, outcome: Outcome },
-        guard: { inDoubt: (s, { store }) => isInDoubt(s, store), told: (s, { store, outcome }) => isTold(s, store, outcome) },
+        guard: {
+          inDoubt: (s, { store }) => isInDoubt(s, store),
+          told: (s, { store, outcome }) =>
+            isTold(s, store, outcome) &&
+            (!losesCommits || s.log[store] !== "held" || outcome === "commit" || isAbortCertain(s, store)),
+        },
         effect: (s, { store, outcome }) => {
           s.log[store] = outcome;
           s.done.add(outcome);
@@ -126,13 +160,20 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
         params: { store: Store, held: boolean },
         environment: true,
         guard: (s, { store, held }) =>
-          s.lost.store === null && (!held || (presumed === "abort" && s.begun > 0 && !s.who.acknowledged.has(store))),
+          s.lost.store === null &&
+          (!held ||
+            (presumed === "abort" && s.begun > 0 && !s.who.acknowledged.has(store)) ||
+            (losesCommits && s.who.preparedAgain.has(store))),
         effect: (s, { store, held }) => {
           const log = s.log[store];
           if (log === "commit" || log === "abort") s.outside.add(log);
           s.log[store] = held ? "held" : "empty";
           s.lost.store = store;
           s.lost.blind = true;
+          if (losesCommits) {
+            s.who.preparedAgain.delete(store);
+            s.who.forgot.delete(store);
+          }
         },
       },
       joinEarly: {
@@ -172,6 +213,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
         effect: (s, { outcome }) => {
           s.next.phase = "ready";
           s.next.decision = outcome;
+          if (losesCommits) s.next.presumes = reported(s, "ended") && !reported(s, "commit") && !reported(s, "abort");
           for (const store of Store) s.report[store] = null;
         },
       },
@@ -185,6 +227,45 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
         effect: (s, { outcome }) => {
           s.old.stopped = true;
           s.next.decision = outcome;
+        },
+      },
+
+      /** The resource manager fails over to a standby that has the prepared work, but not its commit. */
+      loseCommit: {
+        when: losesCommits,
+        role: "fault",
+        params: { store: Store },
+        environment: true,
+        guard: (s, { store }) => s.log[store] === "commit",
+        effect: (s, { store }) => void s.who.preparedAgain.add(store),
+      },
+      /** A `prepare` that seemed to have failed takes effect after the abort. */
+      prepareLate: {
+        when: losesCommits,
+        role: "fault",
+        params: { store: Store },
+        environment: true,
+        guard: (s, { store }) => s.log[store] === "abort",
+        effect: (s, { store }) => void s.who.preparedAgain.add(store),
+      },
+      /** A store remembers only its latest outcomes. */
+      forget: {
+        when: losesCommits,
+        params: { store: Store },
+        guard: (s, { store }) => hasEnded(s) && (s.log[store] === "commit" || s.log[store] === "abort"),
+        effect: (s, { store }) => void s.who.forgot.add(store),
+      },
+      /** A store finishes work that is prepared again. If it has forgotten the outcome, it leaves the work to an operator. */
+      sweep: {
+        when: losesCommits,
+        params: { store: Store, outcome: Outcome },
+        guard: {
+          listed: (s, { store }) => s.who.preparedAgain.has(store),
+          remembered: (s, { store, outcome }) => !s.who.forgot.has(store) && s.log[store] === outcome,
+        },
+        effect: (s, { store, outcome }) => {
+          s.who.preparedAgain.delete(store);
+          s.done.add(outcome);
         },
       },
     },
