@@ -6,8 +6,9 @@
  * The clocks of nodes and clients need not agree. So a lease ends when another client states that it
  * has waited out the lease's whole length, by its own clock, since it learned of the lease. The
  * holder counts from before its request, so its lease ends first if both clocks run at the same
- * rate. If they do not, the tokens still protect the data. A node's clock matters only after a
- * restore, when it says how many tokens to skip.
+ * rate. If they do not, the tokens still protect the data. A node's clock matters only for the
+ * first token of a new or restored service. That token comes from the time, so that it is above all
+ * that a resource may have seen from an earlier service.
  *
  * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
  *         Cache Consistency", 1989; Burrows, "The Chubby Lock Service for Loosely-Coupled
@@ -37,14 +38,14 @@ interface LockService {
   locks: Record<string, Lock>;
   /** The last lease number. All locks share this counter, so free locks need no state. */
   lease: number;
-  /** Set from a restore until the next lease. */
+  /** Set from a restore, or from the start of a new service, until the next lease. */
   isRestored?: true;
 }
 
 const MAX_LEASES_PER_MS = 1_000;
 
-/** A state machine of locks with leases and fencing tokens. Run it as `raft(lockService)`. */
-export const lockService = replicated({
+/** Version 1, whose tokens begin at 1. Old logs replay under it. */
+const version1 = replicated({
   name: "lock-service",
   commands: {
     acquire: {
@@ -99,6 +100,16 @@ export const lockService = replicated({
     },
   },
 });
+
+/** A state machine of locks with leases and fencing tokens. Run it as `raft(lockService)`. */
+export const lockService: typeof version1 = {
+  ...version1,
+  version: 2,
+  previous: version1,
+  migrate: (service: LockService) =>
+    service.lease === 0 ? { ...service, isRestored: true } : service,
+  initial: () => ({ ...version1.initial(), isRestored: true }),
+};
 
 trustBuiltInReads(lockService);
 

@@ -1,8 +1,10 @@
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import type { ConformancePlan } from "../../../../impl/kit/conformance/conformance-plan.mapping.ts";
 import { createPureCore } from "../../../../impl/kit/create-core.ts";
-import { createLockServicePlan } from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
-import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
+import {
+  createLockServicePlan,
+  countingLockService as lockService,
+} from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
 import type { Untyped } from "../../kit/machine/clusters.ts";
 import {
   AFTER_A_CRASH,

@@ -1,6 +1,8 @@
 // The plan of the lock service, and the seeded bugs that it must detect.
-import { createLockServicePlan } from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
-import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
+import {
+  createLockServicePlan,
+  countingLockService as lockService,
+} from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
 import type { LockstepCase } from "../runs.ts";
 import { raftCase } from "./raft.ts";
 

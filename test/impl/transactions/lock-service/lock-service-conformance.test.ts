@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../../checker/report/conformance-text.ts";
 import { lockModel } from "../../../../impl/transactions/lock-service/conformance/lock-model.mapping.ts";
-import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
+import { countingLockService as lockService } from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
 import { type Mapping, unobserved } from "../../../../specs/language/index.ts";
 import { three, two } from "../../../../specs/transactions/lock-service/lock-service.instances.ts";
 import { isLarge } from "../../../large.ts";

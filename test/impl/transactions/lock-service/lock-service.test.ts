@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 import { modelOfMachine } from "../../../../checker/testing/protocol/histories.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
-import { lockService } from "../../../../impl/transactions/lock-service/lock-service.ts";
+import { countingLockService as lockService } from "../../../../impl/transactions/lock-service/conformance/lock-service-plan.mapping.ts";
 import { conformance } from "../../kit/conformance.ts";
 
 const name = "disk";
