@@ -13,14 +13,17 @@ export const clock: z.ZodOptional<z.ZodInt> = z.int().min(0).optional();
 /** A command field that lets `clock` set a store's time back. Only a node may set it. */
 export const clockRewind: z.ZodOptional<z.ZodLiteral<true>> = z.literal(true).optional();
 
+/** A command field for 16 random hexadecimal digits, which a machine's `admit` fills in. */
+export const randomId: z.ZodOptional<z.ZodString> = z.string().max(16).optional();
+
+const NODE_FIELDS: readonly unknown[] = [clock, clockRewind, randomId];
+
 /** A node whose clock differs from the majority's by more than this uses their time instead. */
 export const MAX_CLOCK_SKEW_MS = 5_000;
 
 /** Returns the fields that the client must supply. */
 export const withoutClock = (fields: FieldTypes): FieldTypes =>
-  Object.fromEntries(
-    Object.entries(fields).filter(([, type]) => type !== clock && type !== clockRewind),
-  );
+  Object.fromEntries(Object.entries(fields).filter(([, type]) => !NODE_FIELDS.includes(type)));
 
 /** Wraps a core so that the `clock` fields of each request are filled in on arrival. */
 export const withRequestTime = <P extends RuntimeProtocol>(

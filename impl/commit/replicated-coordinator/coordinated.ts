@@ -5,13 +5,15 @@ import { escapeLines } from "../../../specs/language/text/escape-text.ts";
 import type { Calls } from "../../kit/client.ts";
 import type { Logger } from "../../kit/logger.ts";
 import type { MachineSchema } from "../../kit/state-machine.ts";
+import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
 import { rejectUnknownOptions } from "../../runtime/unknown-options.ts";
 import {
   ManagerAdapter,
   type Report,
   type ResourceManager,
 } from "../resource-managers/manager-adapter.ts";
-import { type coordinator, DEFAULT_PATIENCE_MS } from "./coordinator.ts";
+import { type coordinator, DEFAULT_PATIENCE_MS, type LogIdentity } from "./coordinator.ts";
+import { formatTransactionName, parseOwnNames, TRANSACTION_NAME } from "./transaction-names.ts";
 
 /** A client of `raft(coordinator)`, or one of its nodes. */
 export type Coordinator = Calls<
@@ -55,11 +57,8 @@ export interface CoordinatedOptions {
   readonly logger?: Logger;
 }
 
-/** Resource managers know transaction 7 as `quorate-7`. Recovery ignores all other names. */
-const NAME_PREFIX = "quorate-";
-const OWN_NAMES = /^quorate-[1-9]\d{0,14}$/;
-const formatTransactionName = (transaction: number): string => `${NAME_PREFIX}${transaction}`;
-const parseTransactionName = (name: string): number => Number(name.slice(NAME_PREFIX.length));
+/** A transaction's number, and the name of its work in the resource managers. */
+type NamedTransaction = readonly [name: string, transaction: number];
 
 /** Recovery finishes several transactions at once, so that one that hangs delays no other. */
 const MAX_CONCURRENT_RECOVERIES = 16;
@@ -81,18 +80,31 @@ const createAdapter = (
       process.stderr.write(`quorate: ${level.toUpperCase()}: ${escapeLines(text)}\n`);
   };
   const title = `the resource manager ${participant}`;
-  return new ManagerAdapter(manager, { title, ownNames: OWN_NAMES, report, timeoutMs });
+  return new ManagerAdapter(manager, { title, ownNames: TRANSACTION_NAME, report, timeoutMs });
 };
 
 const collectRejections = (settled: readonly PromiseSettledResult<unknown>[]): unknown[] =>
   settled.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
 
+/** Returns undefined if the log has no id yet. A cluster that runs version 1 refuses to tell. */
+const readIdentity = async (log: Coordinator): Promise<LogIdentity | undefined> => {
+  try {
+    const reply = await log.identity({});
+    if (reply.type !== "identity") return undefined;
+    const { logId, first } = reply;
+    return logId === undefined || first === undefined ? undefined : { logId, first };
+  } catch (error) {
+    if (error instanceof RequestFailed && error.refusal !== undefined) return undefined;
+    throw error;
+  }
+};
+
 /** Recovers several transactions at a time. Rejects with one error, once all calls have ended. */
 const recoverEach = async (
-  transactions: ReadonlySet<number>,
-  recoverOne: (transaction: number) => Promise<unknown>,
+  transactions: ReadonlyMap<string, number>,
+  recoverOne: (transaction: NamedTransaction) => Promise<unknown>,
 ): Promise<void> => {
-  const queue = transactions.values();
+  const queue = transactions.entries();
   const drainQueue = async (): Promise<void> => {
     for (const transaction of queue) await recoverOne(transaction);
   };
@@ -103,7 +115,7 @@ const recoverEach = async (
 
 /**
  * Creates a driver for transactions over `managers`, with `log` as their coordinator. A resource
- * manager must have the same name in all processes, and must be used with only one coordinator.
+ * manager must have the same name in all processes.
  */
 export const coordinated = <Name extends string>(
   log: Coordinator,
@@ -120,25 +132,18 @@ export const coordinated = <Name extends string>(
   // Report invalid options now, and not as a vote against each transaction.
   for (const name of Object.keys(managers)) getAdapter(name as Name);
 
-  const prepare = (
-    transaction: number,
-    participant: Name,
-    work: string,
-    voteMs = DEFAULT_PATIENCE_MS,
-  ) => {
+  const prepare = (name: string, participant: Name, work: string, voteMs = DEFAULT_PATIENCE_MS) => {
     const adapter = getAdapter(participant);
-    const name = formatTransactionName(transaction);
     // If this abort fails too, it raises an alarm, and `recover` finds the work.
     const onLateEnd = () => void adapter.finish(name, "abort").catch(() => undefined);
     return adapter.prepare(name, work, { voteMs, onLateEnd });
   };
 
   const finish = async (
-    transaction: number,
+    [name, transaction]: NamedTransaction,
     participant: Name,
     isCommitted: boolean,
   ): Promise<void> => {
-    const name = formatTransactionName(transaction);
     await getAdapter(participant).finish(name, isCommitted ? "commit" : "abort");
     await log.acknowledge({ transaction, participant });
   };
@@ -148,34 +153,46 @@ export const coordinated = <Name extends string>(
     const adapter = getAdapter(participant);
     // Without the manager's list, the coordinator still knows most of what is unfinished.
     const prepared = await adapter.listPrepared().catch((error) => void errors.push(error));
-    const pending = await log.pending({ participant });
-    const unfinished = new Set([
-      ...(prepared ?? []).map(parseTransactionName),
-      ...(pending.type === "pending" ? pending.transactions : []),
-    ]);
-    adapter.keepAlarmsOf(new Set([...unfinished].map(formatTransactionName)));
-    const tryToFinish = (transaction: number, isCommitted: boolean) =>
-      finish(transaction, participant, isCommitted).catch((error) => errors.push(error));
+    const reply = await log.pending({ participant });
+    const pending = new Set(reply.type === "pending" ? reply.transactions : []);
+    const identity = await readIdentity(log);
+    const unfinished = parseOwnNames(identity, prepared ?? []);
+    const listed = new Set(unfinished.values());
+    for (const transaction of pending)
+      if (!listed.has(transaction))
+        unfinished.set(formatTransactionName(identity, transaction), transaction);
+    adapter.keepAlarmsOf(new Set(unfinished.keys()));
 
-    const forgotten = new Set<number>();
-    await recoverEach(unfinished, async (transaction) => {
+    const tryToFinish = (work: NamedTransaction, isCommitted: boolean) =>
+      finish(work, participant, isCommitted).catch((error) => errors.push(error));
+    const leaveAlone = (name: string, reason: string): void => {
+      const text = `${participant} has prepared ${name}, ${reason}`;
+      adapter.raiseAlarm(name, `${text}. ${FINISH_BY_HAND}`);
+      errors.push(new RangeError(text));
+    };
+
+    /** The outcomes of listed work that the participant has already acknowledged. */
+    const acknowledged = new Map<string, string>();
+    await recoverEach(unfinished, async ([name, transaction]) => {
       const { type } = await log.outcome({ transaction });
-      if (type === "committed" || type === "aborted")
-        await tryToFinish(transaction, type === "committed");
-      else if (type === "forgotten") forgotten.add(transaction);
-      else if (type !== "undecided") {
-        const name = formatTransactionName(transaction);
-        const text = `${participant} has prepared ${name}, which this coordinator never began, or has lost in a restore`;
-        adapter.raiseAlarm(name, `${text}. ${FINISH_BY_HAND}`);
-        errors.push(new RangeError(text));
-      }
+      if (type === "undecided") return;
+      if (type === "never-begun")
+        leaveAlone(name, "which this coordinator never began, or has lost in a restore");
+      else if (type === "forgotten" || !pending.has(transaction)) acknowledged.set(name, type);
+      else await tryToFinish([name, transaction], type === "committed");
     });
-    if (forgotten.size === 0) return;
+    if (acknowledged.size === 0) return;
 
-    // Most of these have committed since they were listed. One that is still prepared was too late.
-    const stillPrepared = (await adapter.listPrepared()).map(parseTransactionName);
-    const late = new Set(stillPrepared.filter((transaction) => forgotten.has(transaction)));
-    await recoverEach(late, (transaction) => tryToFinish(transaction, false));
+    // Most of these were finished after they were listed. If one is still prepared, either its
+    // commit was lost, or its `prepare` took effect after the abort.
+    const stillPrepared = parseOwnNames(identity, await adapter.listPrepared());
+    await recoverEach(stillPrepared, async ([name, transaction]) => {
+      const outcome = acknowledged.get(name);
+      if (outcome === "forgotten") leaveAlone(name, "whose outcome the coordinator has forgotten");
+      if (outcome === "committed") adapter.reportLostCommit(name);
+      if (outcome === "committed" || outcome === "aborted")
+        await tryToFinish([name, transaction], outcome === "committed");
+    });
   };
 
   return {
@@ -191,8 +208,10 @@ export const coordinated = <Name extends string>(
       const begun = await log.begin({ participants, patience: patienceMs });
       if (begun.type !== "begun") throw new RangeError(begun.type);
       const { transaction } = begun;
-      const preparations = participants.map((name) =>
-        prepare(transaction, name, work[name] as string, patienceMs),
+      // The id is not cached, because another log may take over the cluster's addresses.
+      const name = formatTransactionName(await readIdentity(log), transaction);
+      const preparations = participants.map((participant) =>
+        prepare(name, participant, work[participant] as string, patienceMs),
       );
       const refusals = collectRejections(await Promise.allSettled(preparations));
       const votes =
@@ -205,10 +224,10 @@ export const coordinated = <Name extends string>(
       // The old cluster may have counted these votes, and another process may have acted on that.
       if (!isCommitted && refusals.length === 0 && replies.includes("never-begun"))
         throw new Error(
-          `the outcome of ${formatTransactionName(transaction)} is unknown, because the coordinator was restored from a backup. ${FINISH_BY_HAND}`,
+          `the outcome of ${name} is unknown, because the coordinator was restored from a backup. ${FINISH_BY_HAND}`,
         );
       const deliveries = await Promise.allSettled(
-        participants.map((name) => finish(transaction, name, isCommitted)),
+        participants.map((participant) => finish([name, transaction], participant, isCommitted)),
       );
       return {
         type: isCommitted ? "committed" : "aborted",

@@ -4,21 +4,33 @@
  * side, which calls the resource managers.
  *
  * A transaction commits with the last vote. Until then any client may abort it, and asking for its
- * outcome after the deadline aborts it too. It is forgotten once all participants have acknowledged
- * the outcome. Transaction numbers are never reused, even after a restore. A restored coordinator
- * cannot know what was decided after its backup, so it treats those transactions as never begun.
+ * outcome after the deadline aborts it too. It ends once all participants have acknowledged the
+ * outcome. A database can still lose the commit, so the coordinator remembers which of the ended
+ * transactions have aborted. All others have committed.
+ *
+ * Transaction numbers are never reused, even after a restore. A restored coordinator cannot know
+ * what was decided after its backup, so it treats those transactions as never begun. Each log also
+ * has a random id, by which it tells its work from that of another coordinator.
  *
  * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
  *         Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section
  *         2.1, for a coordinator whose state is replicated.
- * Spec:   specs/commit/two-phase-commit/two-phase-commit.ts, of which this is the transaction manager.
+ * Spec:   specs/commit/two-phase-commit/two-phase-commit.ts, of which this is the transaction manager;
+ *         two-phase-commit-replacement.ts beside it, for lost commits.
  */
 
+import { randomBytes } from "node:crypto";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
-import { clock } from "../../kit/clock.ts";
+import { clock, randomId } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
-import { isEarlierRestore, skipIssuedNumbers } from "../../kit/restored-numbers.ts";
+import {
+  isEarlierRestore,
+  MIN_SKIPPED_NUMBERS,
+  skipByHash,
+  skipIssuedNumbers,
+} from "../../kit/restored-numbers.ts";
 import { replicated } from "../../kit/state-machine.ts";
+import { defineLimit, type Limit } from "../../runtime/limit.ts";
 
 /** The time in which all participants must vote, unless a transaction names its own. */
 export const DEFAULT_PATIENCE_MS = 10_000;
@@ -35,15 +47,38 @@ interface Transaction {
   unfinished: string[];
 }
 
+/** The outcomes of the transactions that have ended. */
+interface EndedTransactions {
+  /** The latest aborts. */
+  aborted: number[];
+  /** Up to this number, a transaction that is not in `aborted` may have had either outcome. */
+  horizon: number;
+}
+
+/** Says which names of prepared work belong to this log. */
+export interface LogIdentity {
+  /** Random hexadecimal digits. */
+  readonly logId: string;
+  /** The first transaction whose name carries the id. */
+  readonly first: number;
+}
+
 export interface CoordinatorState {
   /** The number of the most recent transaction. */
   last: number;
   transactions: Record<number, Transaction>;
   /** Set from a restore until the next transaction. */
   isRestored?: true;
-  /** The ranges of numbers whose outcomes were lost in a restore, with both ends included. */
+  /** The ranges of numbers that were never issued, or lost in a restore, with both ends included. */
   skipped?: [first: number, last: number][];
+  /** Version 1 has none, and forgets each transaction at its end. */
+  ended?: EndedTransactions;
+  /** Set by the first transaction of version 2. */
+  identity?: LogIdentity;
 }
+
+/** The coordinator remembers at least this many aborts, and at most twice as many. */
+export const REMEMBERED_ABORTS: Limit = defineLimit("coordinator.aborts", 10_000, { tiny: 1 });
 
 /** A restore skips to the time at this rate, which keeps numbers within the 15 digits of a name. */
 const MAX_TRANSACTIONS_PER_MS = 100;
@@ -54,7 +89,8 @@ const skipNumbers = (state: CoordinatorState, first: number, last: number): void
 };
 
 /** The old cluster may have committed what was undecided at the backup, so it must not abort here. */
-const markRestored = (state: CoordinatorState): void => {
+const afterRestore = (state: CoordinatorState, origin: string): void => {
+  if (isEarlierRestore(origin)) return;
   state.isRestored = true;
   const undecided = Object.keys(state.transactions)
     .map(Number)
@@ -65,12 +101,20 @@ const markRestored = (state: CoordinatorState): void => {
   }
 };
 
-const issueNumber = (state: CoordinatorState, nowMs: number): number => {
+const skipTo = (state: CoordinatorState, last: number): void => {
+  skipNumbers(state, state.last + 1, last);
+  state.last = last;
+};
+
+const issueNumber = (state: CoordinatorState, nowMs: number, logId: string | undefined): number => {
   if (state.isRestored) {
-    const last = skipIssuedNumbers(state.last, nowMs, MAX_TRANSACTIONS_PER_MS);
-    skipNumbers(state, state.last + 1, last);
-    state.last = last;
+    skipTo(state, skipIssuedNumbers(state.last, nowMs, MAX_TRANSACTIONS_PER_MS));
     delete state.isRestored;
+  }
+  if (state.identity === undefined && logId !== undefined) {
+    // Some clients name work by its number alone, so the numbers of two logs should differ too.
+    if (state.last < MIN_SKIPPED_NUMBERS) skipTo(state, skipByHash(state.last, logId));
+    state.identity = { logId, first: state.last + 1 };
   }
   return ++state.last;
 };
@@ -81,17 +125,33 @@ const wasBegun = ({ last, skipped = [] }: CoordinatorState, number: number): boo
 /** The most transactions that one `pending` result lists. */
 const MAX_PENDING_LISTED = 10_000;
 
-/** Edits a transaction, forgets it if all have acknowledged, and returns its status. */
+const rememberAbort = (ended: EndedTransactions, number: number): void => {
+  if (ended.aborted.push(number) <= 2 * REMEMBERED_ABORTS.value) return;
+  for (const forgotten of ended.aborted.splice(0, REMEMBERED_ABORTS.value))
+    ended.horizon = Math.max(ended.horizon, forgotten);
+};
+
+/** Returns the status of a number that no running transaction has. */
+const recallOutcome = (state: CoordinatorState, number: number) => {
+  const { ended } = state;
+  if (!wasBegun(state, number)) return "never-begun";
+  if (ended?.aborted.includes(number)) return "aborted";
+  return ended !== undefined && number > ended.horizon ? "committed" : "forgotten";
+};
+
+/** Edits a transaction, ends it if all have acknowledged, and returns its status. */
 const updateTransaction = (
   state: CoordinatorState,
   number: number,
   edit: (txn: Transaction) => void,
 ) => {
   const txn = state.transactions[number];
-  if (txn === undefined)
-    return { type: wasBegun(state, number) ? "forgotten" : "never-begun" } as const;
+  if (txn === undefined) return { type: recallOutcome(state, number) } as const;
   edit(txn);
-  if (txn.unfinished.length === 0) delete state.transactions[number];
+  if (txn.unfinished.length === 0) {
+    delete state.transactions[number];
+    if (txn.outcome === "aborted" && state.ended !== undefined) rememberAbort(state.ended, number);
+  }
   return { type: txn.outcome };
 };
 
@@ -99,8 +159,29 @@ const decide = (txn: Transaction, outcome: "committed" | "aborted"): void => {
   if (txn.outcome === "undecided") txn.outcome = outcome;
 };
 
-/** The state machine of a two-phase commit coordinator. Run it as `raft(coordinator)`. */
-export const coordinator = replicated({
+interface BeginCommand {
+  readonly participants: readonly string[];
+  readonly patience: number;
+  readonly now?: number | undefined;
+  readonly logId?: string | undefined;
+}
+
+const begin = (
+  state: CoordinatorState,
+  { participants, patience, now = 0, logId }: BeginCommand,
+) => {
+  const [unprepared, unfinished] = [[...participants], [...participants]];
+  state.transactions[issueNumber(state, now, logId)] = {
+    outcome: "undecided",
+    deadline: now + patience,
+    unprepared,
+    unfinished,
+  };
+  return { type: "begun", transaction: state.last } as const;
+};
+
+/** Replays the start of an old log, and runs until all of its nodes have version 2. */
+const version1 = replicated({
   name: "commit-coordinator",
   commands: {
     begin: {
@@ -127,7 +208,7 @@ export const coordinator = replicated({
     undecided: {},
     committed: {},
     aborted: {},
-    /** All have acknowledged. A participant that is still prepared was too late, and aborts. */
+    /** It ended long ago, with either outcome. Work that is still prepared needs an operator. */
     forgotten: {},
     /** The number was never issued, or its outcome was lost in a restore. */
     "never-begun": {},
@@ -135,20 +216,9 @@ export const coordinator = replicated({
   },
   reads: ["pending"],
   initial: (): CoordinatorState => ({ last: 0, transactions: {} }),
-  afterRestore: (state, origin) => {
-    if (!isEarlierRestore(origin)) markRestored(state);
-  },
+  afterRestore,
   apply: {
-    begin: (state, { participants, patience, now = 0 }) => {
-      const [unprepared, unfinished] = [[...participants], [...participants]];
-      state.transactions[issueNumber(state, now)] = {
-        outcome: "undecided",
-        deadline: now + patience,
-        unprepared,
-        unfinished,
-      };
-      return { type: "begun", transaction: state.last };
-    },
+    begin,
     prepared: (state, { transaction, participant }) =>
       updateTransaction(state, transaction, (txn) => {
         if (txn.outcome !== "undecided") return;
@@ -175,6 +245,39 @@ export const coordinator = replicated({
           .slice(0, MAX_PENDING_LISTED),
       };
     },
+  },
+});
+
+/** The state machine of a two-phase commit coordinator. Run it as `raft(coordinator)`. */
+export const coordinator = replicated({
+  name: version1.name,
+  version: 2,
+  previous: version1,
+  migrate: (state): CoordinatorState => ({ ...state, ended: { aborted: [], horizon: state.last } }),
+  commands: {
+    ...version1.commands,
+    begin: { ...version1.commands.begin, logId: randomId },
+    /** Returns the id of the log. Clients of version 1 would reject it as a field of `begun`. */
+    identity: {},
+  },
+  results: {
+    ...version1.results,
+    /** Both fields are missing until the first transaction. */
+    identity: { logId: z.string().optional(), first: transaction.optional() },
+  },
+  reads: ["pending", "identity"],
+  initial: (): CoordinatorState => ({ ...version1.initial(), ended: { aborted: [], horizon: 0 } }),
+  afterRestore,
+  // `apply` must be deterministic, so the node that the client called draws the id.
+  admit: (state, command) => {
+    if (command.type !== "begin") return command;
+    const { logId: _, ...fields } = command;
+    return state.identity ? fields : { ...fields, logId: randomBytes(8).toString("hex") };
+  },
+  apply: {
+    ...version1.apply,
+    begin,
+    identity: (state) => ({ type: "identity", ...state.identity }),
   },
 });
 

@@ -114,9 +114,15 @@ export const inferInherited = (
       return entries.some(({ writers }) => writers.some(neverVoted)) ? "abort" : null;
     };
     const id = entries.find((one) => one.id !== null)?.id ?? null;
-    return [
-      { tx, id, stores, changes: entries.flatMap(({ changes }) => changes), decision: proven() },
-    ];
+    const changes = entries.flatMap((entry) => entry.changes);
+    const decision = proven();
+    // A replacement store names no writers. It may hold work whose commit was lost.
+    const mayHaveCommitted =
+      decision === "abort" &&
+      !some("aborted") &&
+      hasEnded &&
+      entries.every(({ writers }) => writers.length === 0);
+    return [{ tx, id, stores, changes, decision, ...(mayHaveCommitted && { mayHaveCommitted }) }];
   });
 };
 
@@ -177,12 +183,18 @@ export const onReport = (node: CoordinatorNode, from: NodeId, report: Report): v
 
 export const sendInheritedDecision = (
   node: CoordinatorNode,
-  { tx, decision }: InheritedTransaction,
+  { tx, decision, mayHaveCommitted }: InheritedTransaction,
   stores: readonly NodeId[],
 ): void => {
   if (decision !== null)
     for (const store of stores)
-      node.send(store, { type: "Decision", tx, decision, ...termField(node) });
+      node.send(store, {
+        type: "Decision",
+        tx,
+        decision,
+        ...termField(node),
+        ...(mayHaveCommitted && { mayHaveCommitted }),
+      });
 };
 
 export const onInheritedAck = (

@@ -3,6 +3,7 @@
 
 import type { Lsn, NodeId, Request } from "../../runtime/core.ts";
 import { defineLimit } from "../../runtime/limit.ts";
+import { recallCommit } from "./commit-memory.ts";
 import {
   advanceReplacement,
   onInheritedAck,
@@ -315,9 +316,18 @@ export const onInquiry = (node: CoordinatorNode, from: NodeId, tx: TransactionId
   const rules = getRules(node);
   const transaction = getTransaction(node, tx);
   if (transaction === undefined) {
+    const decision = rules.presumes(getVariant(node));
+    const mayHaveCommitted =
+      decision === "abort" && recallCommit(node.state.commits, tx) !== "not committed";
     return node.send(
       from,
-      { type: "Decision", tx, decision: rules.presumes(getVariant(node)), ...termField(node) },
+      {
+        type: "Decision",
+        tx,
+        decision,
+        ...termField(node),
+        ...(mayHaveCommitted && { mayHaveCommitted }),
+      },
       { after: node.state.inheritedAt ?? 0 },
     );
   }

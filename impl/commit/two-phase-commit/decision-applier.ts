@@ -4,6 +4,7 @@ import type { ManagerAdapter } from "../resource-managers/manager-adapter.ts";
 import type { Participant } from "./state.ts";
 import { isBefore, parseKey, type TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
+import type { WorkNames } from "./work-names.ts";
 
 /** The delay before a failed call of the resource manager is retried. */
 export const RETRY_MS: Limit = defineLimit("twoPhaseCommit.retryMs", 1_000, { tiny: 1 });
@@ -11,6 +12,7 @@ export const RETRY_MS: Limit = defineLimit("twoPhaseCommit.retryMs", 1_000, { ti
 /** What the parts of the adapter in resource-manager.ts share. */
 export interface AdapterContext {
   readonly manager: ManagerAdapter;
+  readonly names: WorkNames;
   /** Returns the store's state after its latest step, if it has taken one. */
   getState(): Participant | undefined;
   isStopping(): boolean;
@@ -46,10 +48,12 @@ export class DecisionApplier {
 
   /** Retries until it succeeds, or the store stops. Returns whether it succeeded. */
   async apply(key: TransactionKey, decision: Decision, onFailure?: () => void): Promise<boolean> {
-    const { manager, isStopping } = this.#context;
+    const { manager, names, isStopping } = this.#context;
+    const name = names.format(key);
     while (!isStopping()) {
       try {
-        await manager.finish(key, decision);
+        await manager.finish(name, decision);
+        names.release(key);
         return true;
       } catch {
         // The adapter has raised an alarm.

@@ -1,6 +1,8 @@
 // Finds prepared work for which no decision will come, so that it would keep its locks. Either the
 // resource manager prepared it too late: after the call had failed, or after the store had crashed
 // during it. Or it has lost a commit, as a database can when it fails over to a standby.
+// Work is aborted only if the store knows that it has not committed it.
+import { MAX_REMEMBERED, recallCommit } from "./commit-memory.ts";
 import { BEFORE_ALL, endedBefore, type Participant, votesKnownSince } from "./state.ts";
 import {
   isBefore,
@@ -26,44 +28,33 @@ export interface LateWork {
   readonly verdict: Decision | Doubt;
 }
 
-/** The finder remembers this many commits, and as many aborts. It then forgets the older half. */
-export const MAX_REMEMBERED = 20_000;
-
 export class LateWorkFinder {
   /** The work that seemed abandoned in the previous list. */
   #suspects = new Set<TransactionKey>();
   /** The first transaction that this process prepared. Earlier processes had only earlier ones. */
   #first: TransactionId | undefined;
-  /** The store itself forgets a decision as soon as the next transaction begins. */
-  readonly #decided = { commit: new Set<TransactionKey>(), abort: new Set<TransactionKey>() };
-  #lastForgottenCommit = BEFORE_ALL;
+  /** This process's latest aborts, which may be older than the store's memory of commits. */
+  readonly #aborted = new Set<TransactionKey>();
   /** The last transaction for which an earlier process may have called `prepare`. */
   #lastInherited = BEFORE_ALL;
 
   /** Call this with the store as it was recovered from its log. */
-  noteStart(store: Participant): void {
-    for (const { tx, state } of Object.values(store.transactions)) {
-      this.#lastInherited = latest(this.#lastInherited, tx);
-      if (state === "committed") this.noteDecision(toKey(tx), "commit");
-    }
+  noteStart({ transactions, work }: Participant): void {
+    for (const key of [...Object.keys(transactions), ...(work?.commits.keys ?? [])])
+      this.#lastInherited = latest(this.#lastInherited, parseKey(key));
   }
 
   /** Call this before each `prepare`, and say whether an earlier process may have called it too. */
   notePrepare(tx: TransactionId, mayBeInherited: boolean): void {
     this.#first ??= tx;
     this.#suspects.delete(toKey(tx));
-    this.#decided.abort.delete(toKey(tx));
+    this.#aborted.delete(toKey(tx));
     if (mayBeInherited) this.#lastInherited = latest(this.#lastInherited, tx);
   }
 
-  noteDecision(key: TransactionKey, decision: Decision): void {
-    const keys = this.#decided[decision].add(key);
-    if (keys.size <= MAX_REMEMBERED) return;
-    for (const old of [...keys].slice(0, MAX_REMEMBERED / 2)) {
-      keys.delete(old);
-      if (decision === "commit")
-        this.#lastForgottenCommit = latest(this.#lastForgottenCommit, parseKey(old));
-    }
+  noteAbort(key: TransactionKey): void {
+    if (this.#aborted.add(key).size <= MAX_REMEMBERED) return;
+    for (const old of [...this.#aborted].slice(0, MAX_REMEMBERED / 2)) this.#aborted.delete(old);
   }
 
   /**
@@ -76,7 +67,7 @@ export class LateWorkFinder {
     active: ReadonlySet<TransactionKey>,
   ): LateWork[] {
     const abandoned = listed.flatMap((key) => {
-      const verdict = active.has(key) ? undefined : this.#decide(store, key);
+      const verdict = active.has(key) ? undefined : this.decide(store, key);
       return verdict === undefined ? [] : [{ key, verdict }];
     });
     const confirmed = abandoned.filter(({ key }) => this.#suspects.has(key));
@@ -84,19 +75,21 @@ export class LateWorkFinder {
     return confirmed;
   }
 
-  /** Returns undefined for work that must be left alone. */
-  #decide(store: Participant, key: TransactionKey): LateWork["verdict"] | undefined {
+  /** Returns what to do with prepared work, or undefined if its decision may still come. */
+  decide(store: Participant, key: TransactionKey): LateWork["verdict"] | undefined {
     const tx = parseKey(key);
+    const recalled = recallCommit(store.work?.commits, tx);
     // If a `prepare` from before a crash has landed only now, a commit would do the work twice.
-    if (this.#decided.commit.has(key))
+    if (recalled === "committed")
       return isBefore(this.#lastInherited, tx) ? "commit" : "maybeDuplicate";
-    const entry = store.transactions[key];
-    if (entry !== undefined) return entry.state === "aborted" ? "abort" : undefined;
-    if (isOutcomeUnknown(store, key)) return "replaced";
-    if (!this.#decided.abort.has(key) && !isBefore(this.#lastForgottenCommit, tx))
-      return "forgotten";
+    const status = store.transactions[key]?.state;
+    if (status === "prepared") return undefined;
+    // A replacement logs an abort even if the coordinator only presumed it.
+    if (!this.#aborted.has(key) && isBefore(tx, votesKnownSince(store))) return "replaced";
+    if (status === "aborted") return "abort";
+    if (!this.#aborted.has(key) && recalled === "forgotten") return "forgotten";
     if (isBefore(tx, endedBefore(store))) return "abort";
-    // A crash during `prepare` leaves no record. Any later name is not this store's.
+    // A crash during `prepare` leaves no record. A later transaction may still be prepared here.
     return this.#first === undefined || isBefore(tx, this.#first) ? "abort" : undefined;
   }
 }

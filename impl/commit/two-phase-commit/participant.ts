@@ -54,6 +54,7 @@ export const onPrepare = (
     redo: evaluation.redo,
     writers,
     ...(id !== undefined && { id }),
+    ...(node.state.work !== undefined && { hasLogId: true }),
   });
   if (rules.keepsLocks()) lockAccounts(node, evaluation.redo, toKey(tx));
   setTimer(node, tx, "inDoubt");

@@ -3,6 +3,7 @@
 import type { CheckpointStream } from "../../kit/protocol.ts";
 import { BUCKETS, bucketEntries, getValue, listBucket } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
+import { copyCommitMemory, createCommitMemory, rememberCommit } from "./commit-memory.ts";
 import { dropTransaction, putTransaction } from "./coordinator.ts";
 import {
   addEncodedIds,
@@ -26,6 +27,7 @@ import type {
   Transaction,
 } from "./state.ts";
 import { latest, toKey } from "./transaction-id.ts";
+import { copyWorkHistory, loadWorkHistory, notePrepared } from "./work-history.ts";
 
 type RecordHandlers = {
   readonly [R in CommitRecord as R["type"]]: (state: Site, record: R, at?: Lsn) => void;
@@ -66,6 +68,13 @@ const restoreTransaction = (
 const indexByKey = (all: readonly InheritedTransaction[]): Coordinator["inherited"] =>
   Object.fromEntries(all.map((item) => [toKey(item.tx), item]));
 
+/** If a checkpoint does not list the commits, any transaction of the runs so far may be one. */
+const loadCommits = (state: Coordinator, { commits, start }: CoordinatorCheckpoint): void => {
+  if (commits === undefined) state.commits = createCommitMemory({ start: start + 1, number: 0 });
+  else if (commits.keys.length > 0 || commits.horizon.start > 0)
+    state.commits = copyCommitMemory(commits);
+};
+
 export const apply: RecordHandlers = {
   started: forRole("coordinator", (state, { start }) => {
     state.start = start;
@@ -76,6 +85,10 @@ export const apply: RecordHandlers = {
   decided: forRole("coordinator", (state, record, at) => {
     putTransaction({ state }, restoreTransaction(record, at));
     rememberOutcome({ state }, toRemembered(record, at));
+    if (record.outcome.type === "committed" && record.transfer.work !== undefined) {
+      state.commits ??= createCommitMemory();
+      rememberCommit(state.commits, record.tx);
+    }
   }),
   end: forRole("coordinator", (state, { tx, outcome }) => {
     const ended = state.transactions[toKey(tx)];
@@ -92,6 +105,7 @@ export const apply: RecordHandlers = {
     state.remembered = { ...state.remembered, young: {}, size: 0, old: {} };
     for (const item of record.transactions) putTransaction({ state }, restoreTransaction(item, 0));
     for (const item of record.remembered) rememberOutcome({ state }, { ...item, at: 0 });
+    loadCommits(state, record);
     if (record.successor === undefined) return;
     const { term, isReady, inherited, resolved } = record.successor;
     Object.assign(state, { term, resolved, inherited: indexByKey(inherited) });
@@ -106,6 +120,7 @@ export const apply: RecordHandlers = {
   succeeded: forRole("coordinator", (state, { start, inherited }, at) => {
     delete state.reports;
     state.start = start;
+    state.commits = createCommitMemory({ start: start + 1, number: 0 });
     state.inherited = indexByKey(inherited);
     state.inheritedAt = at;
   }),
@@ -128,7 +143,9 @@ export const apply: RecordHandlers = {
       state.accountCount = countAccounts(state) + 1;
     putAccount({ state }, account, { opened: amount, balance: amount, at, lock: null });
   }),
-  prepared: forRole("participant", (state, { tx, low, redo, writers, id }, at) => {
+  prepared: forRole("participant", (state, record, at) => {
+    const { tx, low, redo, writers, id } = record;
+    notePrepared(state, record);
     state.low = latest(state.low, low);
     putEntry(
       { state },
@@ -139,24 +156,24 @@ export const apply: RecordHandlers = {
     // There may be no entry: the store voted no, or the log was truncated after `prepared`.
     const { redo = [], writers = [] } = getEntry({ state }, tx) ?? {};
     applyDecision({ state }, { tx, state: "prepared", redo, writers, at }, decision);
+    if (decision === "commit" && state.work !== undefined) rememberCommit(state.work.commits, tx);
   }),
-  participantCheckpoint: forRole(
-    "participant",
-    (state, { low, accounts, transactions, joining, since, term }) => {
-      if (term !== undefined) state.term = term;
-      if (since !== undefined) state.since = since;
-      else if (state.joining !== undefined && joining === undefined) state.since = low;
-      if (joining === undefined) delete state.joining;
-      else state.joining = joining;
-      state.low = latest(state.low, low);
-      state.accounts = {};
-      state.accountCount = accounts.length;
-      state.transactions = {};
-      for (const { account, opened, balance } of accounts)
-        putAccount({ state }, account, { opened, balance, at: 0, lock: null });
-      for (const item of transactions) putEntry({ state }, { ...item, at: 0 });
-    },
-  ),
+  participantCheckpoint: forRole("participant", (state, record) => {
+    const { low, accounts, transactions, joining, since, term } = record;
+    if (state.work !== undefined) state.work = loadWorkHistory(record);
+    if (term !== undefined) state.term = term;
+    if (since !== undefined) state.since = since;
+    else if (state.joining !== undefined && joining === undefined) state.since = low;
+    if (joining === undefined) delete state.joining;
+    else state.joining = joining;
+    state.low = latest(state.low, low);
+    state.accounts = {};
+    state.accountCount = accounts.length;
+    state.transactions = {};
+    for (const { account, opened, balance } of accounts)
+      putAccount({ state }, account, { opened, balance, at: 0, lock: null });
+    for (const item of transactions) putEntry({ state }, { ...item, at: 0 });
+  }),
 };
 
 const countAccounts = ({ accountCount = 0 }: Participant): number => accountCount;
@@ -232,6 +249,7 @@ export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRe
         digest,
         outcome,
       })),
+      commits: copyCommitMemory(state.commits ?? createCommitMemory()),
       ...(state.term !== undefined && {
         successor: {
           term: state.term,
@@ -253,6 +271,7 @@ export const storeCheckpoint = (
   ...(state.joining !== undefined && { joining: state.joining }),
   ...(state.since !== undefined && { since: state.since }),
   ...(state.term !== undefined && { term: state.term }),
+  ...(state.work !== undefined && { work: copyWorkHistory(state.work) }),
   accounts: bucketEntries(state.accounts).map(toSavedAccount),
   transactions: rules.kept(Object.values(state.transactions).map(({ at, ...entry }) => entry)),
 });

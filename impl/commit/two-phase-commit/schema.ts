@@ -84,10 +84,24 @@ const operatorDetails = {
   id: text.nullable(),
   changes: accountRef.extend({ add: z.int() }).array(),
 };
+/**
+ * Marks an abort that is only presumed, of a transaction that has or may have committed. No store
+ * can be in doubt about it, except for a replacement whose resource manager has lost the commit.
+ */
+const mayHaveCommitted = z.literal(true).optional();
 /** A lost coordinator's transactions and the stores to notify. A null decision is in doubt. */
 const inherited = z
-  .object({ tx, ...operatorDetails, stores: store.array(), decision: decision.nullable() })
+  .object({
+    tx,
+    ...operatorDetails,
+    stores: store.array(),
+    decision: decision.nullable(),
+    mayHaveCommitted,
+  })
   .array();
+
+/** A node's latest commits; see commit-memory.ts. */
+const commits = z.object({ keys: text.array(), horizon: tx });
 
 const presumed = z.enum(PRESUMED, {
   error: ({ input }) => `${JSON.stringify(input)} is not one of ${PRESUMED.join(", ")}`,
@@ -150,7 +164,7 @@ export const commitSchema = {
     /** A "no" vote must have a reason. */
     Vote: { tx, vote: z.enum(["yes", "readOnly", "no"]), reason: reason.optional() },
     /** `next` is for a replacement store: it is the first transaction that has not begun. */
-    Decision: { tx, decision, next: tx.optional(), term: term.optional() },
+    Decision: { tx, decision, next: tx.optional(), term: term.optional(), mayHaveCommitted },
     Ack: { tx },
     /** A store in doubt asks for the decision. */
     Inquiry: { tx },
@@ -185,6 +199,7 @@ export const commitSchema = {
       start: natural,
       transactions: z.object({ tx, transfer, outcome: outcome.nullable() }).array(),
       remembered: z.object({ id: text, digest: text, outcome }).array(),
+      commits: commits.optional(),
       successor: z
         .object({
           term,
@@ -205,7 +220,8 @@ export const commitSchema = {
     // Records of a store.
     fenced: { term },
     opened: { account, amount },
-    prepared: { tx, low, redo, writers, id: text.optional() },
+    /** `hasLogId` says that the name of the work, if there is any, carries the id of the log. */
+    prepared: { tx, low, redo, writers, id: text.optional(), hasLogId: z.literal(true).optional() },
     carriedOut: { tx, decision },
     participantCheckpoint: {
       low,
@@ -213,6 +229,7 @@ export const commitSchema = {
       joining: natural.optional(),
       since: tx.optional(),
       term: term.optional(),
+      work: z.object({ commits, plainNamesBefore: tx }).optional(),
       accounts: z.object({ account, opened: amount, balance: amount }).array(),
       transactions: z.object({ tx, state, redo, writers, id: text.optional() }).array(),
     },

@@ -2,6 +2,7 @@
 
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
+import type { CommitMemory } from "./commit-memory.ts";
 import type { CommitConfig } from "./config.ts";
 import type {
   InheritedTransaction,
@@ -100,6 +101,8 @@ export interface Coordinator {
   inheritedAt?: Lsn;
   /** The decisions of operators, kept so that a repeated `resolve` gets the same reply. */
   resolved?: readonly { readonly tx: TransactionId; readonly decision: Decision }[];
+  /** The commits that had work for a resource manager. It is missing while it would be empty. */
+  commits?: CommitMemory;
 }
 
 export interface Account {
@@ -133,6 +136,13 @@ export interface TerminationProgress {
   readonly agreed: readonly { readonly store: NodeId; readonly state: ParticipantStatus }[];
 }
 
+/** What a store knows about the past work of its resource manager; see work-history.ts. */
+export interface WorkHistory {
+  readonly commits: CommitMemory;
+  /** Earlier transactions may have names without the id of the log. */
+  plainNamesBefore: TransactionId;
+}
+
 export interface Participant {
   readonly role: "participant";
   readonly config: CommitConfig;
@@ -150,6 +160,8 @@ export interface Participant {
   since?: TransactionId;
   /** The store ignores coordinators of earlier terms. */
   term?: number;
+  /** Only a store with a resource manager has it. */
+  work?: WorkHistory;
 }
 
 export type Site = Coordinator | Participant;
@@ -161,7 +173,10 @@ export interface ParticipantState extends KitFields, Readonly<Participant> {}
 // The limits of what a replacement store knows.
 
 export const BEFORE_ALL: TransactionId = Object.freeze({ start: 0, number: 0 });
-const AFTER_ALL: TransactionId = Object.freeze({ start: Number.MAX_SAFE_INTEGER, number: 0 });
+export const AFTER_ALL: TransactionId = Object.freeze({
+  start: Number.MAX_SAFE_INTEGER,
+  number: 0,
+});
 
 /** Returns the first transaction in which no lost predecessor of this store can have voted. */
 export const votesKnownSince = ({ joining, since = BEFORE_ALL }: Participant): TransactionId =>

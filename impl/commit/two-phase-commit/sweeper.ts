@@ -8,18 +8,18 @@ import type { TransactionKey } from "./transaction-id.ts";
 /** The pause between two sweeps for work that was prepared too late. */
 const SWEEP_MS = defineLimit("twoPhaseCommit.sweepMs", 2_000, { tiny: 50 });
 
-export const describeUnknownOutcome = (key: TransactionKey): string =>
-  `resource: the outcome of ${key} is unknown, because recover() did not list it when the store was replaced; ` +
-  "commit or abort it in the resource manager";
+const ASK_OTHER_STORES = "commit it if the transaction's other stores did";
 
-const describeDoubt = (key: TransactionKey, doubt: Doubt): string => {
-  if (doubt === "replaced") return describeUnknownOutcome(key);
-  const advice =
-    doubt === "forgotten"
-      ? "is still prepared, but is so old that the store has forgotten its outcome. In the resource manager, commit it if the transaction's other stores did"
-      : "was committed, but is prepared again. Either the commit was lost, or a prepare from before the store's start took effect late. In the resource manager, commit it if its work is missing";
-  return `resource: ${key} ${advice}, and otherwise abort it. Do so before you restart the store`;
+const DOUBTS: Readonly<Record<Doubt, string>> = {
+  replaced: `is unknown, because the store was replaced since. In the resource manager, ${ASK_OTHER_STORES}`,
+  forgotten: `is so old that the store has forgotten it, but its work is still prepared. In the resource manager, ${ASK_OTHER_STORES}`,
+  maybeDuplicate:
+    "was a commit, but its work is prepared again. Either the commit was lost, or a prepare from before the store's start took effect late. In the resource manager, commit it if its work is missing",
 };
+
+/** Tells an operator why the store leaves some work alone, and how to finish it. */
+export const describeDoubt = (name: string, doubt: Doubt): string =>
+  `resource: the outcome of ${name} ${DOUBTS[doubt]}, and otherwise abort it`;
 
 export interface Sweeper {
   start(): void;
@@ -28,7 +28,7 @@ export interface Sweeper {
 
 /** `listActive` lists the transactions that the store is working on, which a sweep leaves alone. */
 export const createSweeper = (
-  { manager, getState, isStopping, track }: AdapterContext,
+  { manager, names, getState, isStopping, track }: AdapterContext,
   applier: DecisionApplier,
   lateWork: LateWorkFinder,
   listActive: () => TransactionKey[],
@@ -41,16 +41,20 @@ export const createSweeper = (
     const state = getState();
     if (listed === undefined || state === undefined || isStopping()) return;
     const active = new Set([...listActive(), ...applier.finishingLate]);
-    manager.keepAlarmsOf(new Set([...active, ...listed]));
-    for (const { key, verdict } of lateWork.find(state, listed as TransactionKey[], active)) {
+    manager.keepAlarmsOf(new Set([...[...active].map((key) => names.format(key)), ...listed]));
+    const own = names.selectOwn(state, listed);
+    for (const { key, verdict } of lateWork.find(state, [...own.keys()], active)) {
+      const name = own.get(key) as string;
+      if (verdict !== "commit" && verdict !== "abort") {
+        manager.raiseAlarm(name, describeDoubt(name, verdict));
+        continue;
+      }
       if (verdict === "abort") {
-        manager.reportLatePrepare(key);
+        manager.reportLatePrepare(name);
         applier.doom(key);
-        track(applier.finishLateWork(key, verdict));
-      } else if (verdict === "commit") {
-        manager.reportLostCommit(key);
-        track(applier.finishLateWork(key, verdict));
-      } else manager.raiseAlarm(key, describeDoubt(key, verdict));
+      } else manager.reportLostCommit(name);
+      names.adopt(key, name);
+      track(applier.finishLateWork(key, verdict));
     }
   };
 

@@ -117,7 +117,7 @@ test("recovery on Raft commits its own prepared transaction, and no other", asyn
   const stores = coordinated(await startCoordinator(), { orders }, { logger });
   expect(await stores.transaction({ orders: "unicorn" })).toMatchObject({ type: "aborted" });
   expect(await stores.transaction({ orders: "lamp" })).toMatchObject({ type: "committed" });
-  expect(alarms).toEqual([expect.stringContaining("failed to commit quorate-2: syntax error")]);
+  expect(alarms).toEqual([expect.stringMatching(/failed to commit quorate-\S+: syntax error/)]);
   expect(await listOrders()).toEqual([]);
 
   isCommitBroken = false;

@@ -87,7 +87,11 @@ const startShop = async () => {
         ...at("till"),
       ),
     balanceOfAnn: async () => (await runCommand("account", "balance", "ann", ...at("bank")))[1],
-    orders: () => readdirSync(orders).filter((file) => !file.startsWith("hold")),
+    /** Lists the shop's files, without the random id in their names. */
+    orders: () =>
+      readdirSync(orders)
+        .filter((file) => !file.startsWith("hold"))
+        .map((file) => file.replace(/-[0-9a-f]{16}/, "")),
     hold: (gate: string) => {
       writeFileSync(join(orders, `hold-${gate}`), "");
       return () => rmSync(join(orders, `hold-${gate}`));

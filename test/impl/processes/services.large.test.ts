@@ -9,8 +9,8 @@ const NAMES = ["a", "b", "c"] as const;
 type Name = (typeof NAMES)[number];
 
 interface Service {
-  /** Runs `quorate ask` at a node, and expects the output to contain `answer`. */
-  ask(at: Name, line: string, answer: string): Promise<void>;
+  /** Runs `quorate ask` at a node, and expects the output to contain `answer`. Returns the output. */
+  ask(at: Name, line: string, answer: string): Promise<string>;
   /** Repeats the command until its output contains `answer`. */
   askUntil(at: Name, line: string, answer: string): Promise<void>;
   /** Asks all nodes at the same time. */
@@ -81,13 +81,14 @@ const scenarios: Readonly<Record<string, (service: Service) => Promise<void>>> =
     for (const key of "uvwxyz") await ask("c", `list --key ${key}`, "blue");
   },
   "commit-coordinator": async ({ ask, restartAll, kill }) => {
-    await ask("a", 'begin --participants ["bank","shop"]', '"transaction":1');
-    await ask("a", "prepared --transaction 1 --participant bank", "undecided");
+    const begun = await ask("a", 'begin --participants ["bank","shop"]', "begun");
+    const { transaction } = JSON.parse(begun);
+    await ask("a", `prepared --transaction ${transaction} --participant bank`, "undecided");
     await restartAll();
     await ask("a", "transfer-leadership --to a", "leader");
-    await ask("a", "prepared --transaction 1 --participant shop", "committed");
+    await ask("a", `prepared --transaction ${transaction} --participant shop`, "committed");
     await kill("a");
-    await ask("b", "outcome --transaction 1", "committed");
+    await ask("b", `outcome --transaction ${transaction}`, "committed");
   },
   "leader-follower --mode majority": async ({ ask, kill }) => {
     await ask("c", "put --key k --value blue", "blue");
@@ -132,8 +133,11 @@ test.each(sampleEvenly(Object.entries(scenarios), 3))(
     ];
     const runAsk = (at: Name, line: string) => runCommand(...askArguments(at, line));
     await scenario({
-      ask: async (at, line, text) =>
-        expect(await runAsk(at, line)).toEqual([0, expect.stringContaining(text)]),
+      ask: async (at, line, text) => {
+        const [status, output] = await runAsk(at, line);
+        expect([status, output]).toEqual([0, expect.stringContaining(text)]);
+        return output;
+      },
       askUntil: async (at, line, text) =>
         await expect
           .poll(() => runAsk(at, line), { timeout: 60_000, interval: 250 })

@@ -48,6 +48,10 @@ test.each([
   ["throws", fail, "no access"],
   ["stays busy", failAsBusy, "it is busy"],
   ["hangs", hang, "it did not return within 20 ms"],
+  ["returns an error", () => new Error("no access"), "no access"],
+  ["returns false", () => false, "it returned false, and the work is still prepared"],
+  ["returns 0", async () => 0, "it returned 0, and the work is still prepared"],
+  ["returns a failed response", async () => ({ ok: false }), "it returned { ok: false }"],
 ])(
   "a commit that %s raises one alarm, and recovery finishes the others",
   async (_, broken, why) => {
@@ -56,13 +60,13 @@ test.each([
     for (const work of ["broken", "lamp", "desk"])
       expect(await order(work)).toMatchObject({ type: "committed", unfinished: ["warehouse"] });
 
+    const names = [...prepared.keys()];
+    expect(names).toHaveLength(3);
     warehouse.commit = (name) => (prepared.get(name) === "broken" ? broken() : finish(name));
     await expect(stores.recover()).rejects.toThrow(why);
     expect([...prepared.values()]).toEqual(["broken"]);
     expect(alarms).toEqual(
-      [1, 2, 3].map((n) =>
-        expect.stringContaining(`warehouse failed to commit quorate-${n}: ${why}`),
-      ),
+      names.map((name) => expect.stringContaining(`warehouse failed to commit ${name}: ${why}`)),
     );
 
     warehouse.commit = finish;
@@ -91,7 +95,7 @@ test("a prepare that hangs aborts its transaction, and its late work is aborted 
     });
   expect(await order("lamp", 30)).toMatchObject({ type: "aborted", unfinished: [] });
   expect(alarms).toEqual([
-    expect.stringContaining("prepare quorate-1: it did not return within 30"),
+    expect.stringMatching(/prepare quorate-\S+: it did not return within 30/),
   ]);
   endPrepare();
   expect(prepared.size).toBe(1);
@@ -155,13 +159,14 @@ test("recovery leaves other programs' work alone, and reports another coordinato
   for (const name of strangers) prepared.set(name, "theirs");
   warehouse.commit = fail;
   await order("lamp");
+  const own = [...prepared.keys()].slice(strangers.length);
   const calls: string[] = [];
   warehouse.commit = warehouse.abort = (name) => {
     calls.push(name);
     finish(name);
   };
   await expect(stores.recover()).rejects.toThrow("quorate-99, which this coordinator never began");
-  expect(calls).toEqual(["quorate-1"]);
+  expect(calls).toEqual(own);
   expect([...prepared.keys()]).toEqual(strangers);
   expect(alarms[1]).toContain("quorate-99");
 });
@@ -185,16 +190,30 @@ test.each([
   expect(alarms).toEqual([]);
 });
 
-test("recovery aborts a forgotten transaction only if it is still prepared", async () => {
+test("recovery finishes an ended transaction only if it is still prepared", async () => {
   const { prepared, warehouse, stores, order } = await openWarehouse();
+  const prepare = vi.spyOn(warehouse, "prepare");
   await order("committed while recovery was listing");
-  warehouse.prepare = fail;
+  prepare.mockImplementation(fail);
   await order("refused");
-  prepared.set("quorate-2", "prepared too late");
-  vi.spyOn(warehouse, "recover").mockReturnValueOnce(["quorate-1", "quorate-2"]);
-  const abort = vi.spyOn(warehouse, "abort");
+  const [committed, refused] = prepare.mock.calls.map(([name]) => name);
+  prepared.set(refused, "prepared too late");
+  vi.spyOn(warehouse, "recover").mockReturnValueOnce([committed, refused]);
+  const [commit, abort] = [vi.spyOn(warehouse, "commit"), vi.spyOn(warehouse, "abort")];
   await stores.recover();
-  expect(abort.mock.calls).toEqual([["quorate-2"]]);
+  expect([commit.mock.calls, abort.mock.calls]).toEqual([[], [[refused]]]);
+});
+
+test("an abort that returns false has failed only if the work is still prepared", async () => {
+  const { prepared, warehouse, alarms, stores, order } = await openWarehouse();
+  warehouse.prepare = (name, work) => work === "half done" && !prepared.set(name, work);
+  warehouse.abort = () => false;
+  expect(await order("never prepared")).toMatchObject({ type: "aborted", unfinished: [] });
+  expect(alarms).toEqual([]);
+  expect(await order("half done")).toMatchObject({ type: "aborted", unfinished: ["warehouse"] });
+  warehouse.abort = (name) => prepared.delete(name);
+  await stores.recover();
+  expect([prepared.size, alarms.length]).toEqual([0, 1]);
 });
 
 test("without a logger, the error of a resource manager is escaped on stderr", async () => {

@@ -3,6 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
+import type { TransactionKey } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
+import { WorkNames } from "../../../../impl/commit/two-phase-commit/work-names.ts";
 import {
   type ResourceManager,
   type StartedCommitNode,
@@ -106,7 +108,11 @@ const startCluster = async ({
       amount,
       work: [{ store: "shop", work: goods }],
     });
-  return { shop, till, bank, store, start, buy, alarms };
+  const names = new WorkNames("shop");
+  names.setLog(store.node.incarnation);
+  /** Returns what the first log of the store calls a transaction. */
+  const nameOf = (key: TransactionKey) => names.format(key);
+  return { shop, till, bank, store, start, buy, alarms, nameOf };
 };
 
 test("a prepare that returns false, 0, null or an error aborts the transaction, and no money moves", async () => {
@@ -165,11 +171,11 @@ test("a resource manager that fails to commit does so after a restart", async ()
 });
 
 test("a commit that fails raises one alarm, which ends when a retry succeeds", async () => {
-  const { shop, store, buy, alarms } = await startCluster();
+  const { shop, store, buy, alarms, nameOf } = await startCluster();
   shop.broken.add("commit");
   await buy("lamp", 30);
   await until("commit has failed twice", () => shop.calls.length === 3);
-  const alarm = expect.stringContaining("failed to commit 1.1: commit is broken");
+  const alarm = expect.stringContaining(`failed to commit ${nameOf("1.1")}: commit is broken`);
   expect(alarms).toEqual([alarm]);
   expect((await store.status()).alarms).toEqual([alarm]);
   shop.broken.clear();
@@ -178,19 +184,20 @@ test("a commit that fails raises one alarm, which ends when a retry succeeds", a
 });
 
 test("a restarted store finishes its other work while one abort throws and one hangs", async () => {
-  const { shop, store, start, buy, alarms } = await startCluster({ resourceTimeoutMs: 50 });
+  const { shop, store, start, buy, alarms, nameOf } = await startCluster({ resourceTimeoutMs: 50 });
   await store.close();
-  for (const name of ["1.7", "1.8", "1.9"]) shop.reserved.set(name, name);
+  const [throwing, hanging] = [nameOf("1.7"), nameOf("1.8")];
+  for (const name of [throwing, hanging, nameOf("1.9")]) shop.reserved.set(name, name);
   const abort = shop.abort.bind(shop);
   shop.abort = (name) => {
-    if (name === "1.7") throw new Error("no access");
-    return name === "1.8" ? new Promise(() => {}) : abort(name);
+    if (name === throwing) throw new Error("no access");
+    return name === hanging ? new Promise(() => {}) : abort(name);
   };
   await start("shop", shop);
-  expect(shop.recover()).toEqual(["1.7", "1.8"]);
+  expect(shop.recover()).toEqual([throwing, hanging]);
   expect(alarms).toEqual([
-    expect.stringContaining("failed to abort 1.7: no access"),
-    expect.stringContaining("failed to abort 1.8: it did not return within 50 ms"),
+    expect.stringContaining(`failed to abort ${throwing}: no access`),
+    expect.stringContaining(`failed to abort ${hanging}: it did not return within 50 ms`),
   ]);
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
 });
@@ -233,7 +240,7 @@ test("closing a store waits for a commit that its resource manager has begun", a
 test("a store leaves the prepared work of other programs alone", async () => {
   const { shop, store, start, buy } = await startCluster();
   await store.close();
-  const strangers = ["payroll_7781", "1.2.3", "01.2", "quorate-1", ""];
+  const strangers = ["payroll_7781", "1.2.3", "01.2", "2024.11", "1.1", "quorate-1", ""];
   for (const name of strangers) shop.reserved.set(name, name);
   await start("shop", shop);
   expect(shop.calls).toEqual([]);
@@ -241,13 +248,13 @@ test("a store leaves the prepared work of other programs alone", async () => {
 });
 
 test("a restarted store aborts prepared work that it never voted for", async () => {
-  const { shop, store, start, buy } = await startCluster();
+  const { shop, store, start, buy, nameOf } = await startCluster();
   await store.close();
 
   // The shop holds work for transaction 1.7, which is not in the store's log.
-  shop.reserved.set("1.7", "lamp");
+  shop.reserved.set(nameOf("1.7"), "lamp");
   await start("shop", shop);
-  expect(shop.calls).toEqual(["abort 1.7"]);
+  expect(shop.calls).toEqual([`abort ${nameOf("1.7")}`]);
   expect(await buy("lamp", 30)).toEqual({ type: "committed" });
 });
 
@@ -272,7 +279,7 @@ test("a store that restarts in doubt passes the decision on to its resource mana
 });
 
 test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
-  const { shop, store, start, buy } = await startCluster({ inDoubtMs: 200 });
+  const { shop, store, start, buy, nameOf } = await startCluster({ inDoubtMs: 200 });
 
   // Transactions 1.1 and 1.2 abort for lack of funds.
   await buy("sofa", 900);
@@ -281,16 +288,16 @@ test("a replacement store aborts uncommitted work, and refuses to start with wor
 
   // The store loses its disk, while the shop still holds 1.1 as prepared.
   shop.reserved.clear();
-  shop.reserved.set("1.1", "sofa");
+  shop.reserved.set(nameOf("1.1"), "sofa");
   const replacement = await start("shop", shop, { data: "empty", replace: true });
   await until("it is aborted", () => shop.reserved.size === 0);
   expect(shop.sold).toEqual([]);
   await replacement.close();
 
   // 1.2 turns up only after the replacement, so the store has never asked for its outcome.
-  shop.reserved.set("1.2", "desk");
+  shop.reserved.set(nameOf("1.2"), "desk");
   await expect(start("shop", shop, { data: "empty" })).rejects.toThrow(
-    "the outcome of 1.2 is unknown",
+    `the outcome of ${nameOf("1.2")} is unknown`,
   );
 });
 

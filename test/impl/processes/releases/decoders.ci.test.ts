@@ -98,6 +98,15 @@ const sendMessages = async (from: Version, to: Version, name: string) => {
   return { sent, received };
 };
 
+/**
+ * Only a client that sends the coordinator's `identity` gets that result, and it expects a refusal
+ * from 0.13.0. coordinators.ci.test.ts tries that.
+ */
+const isForEveryRelease =
+  (name: string) =>
+  ({ type }: Tagged): boolean =>
+    name !== "commit-coordinator" || type !== "identity";
+
 const listRejectedCommands = async (from: Version, to: Version, name: string) => {
   const { schema, checks } = await loadProtocol(to, name);
   const parse = (await loadRelease(to)).createCommandParser(schema.commands);
@@ -109,9 +118,11 @@ const listRejectedCommands = async (from: Version, to: Version, name: string) =>
       from === "the current code" ? withoutClock(fields) : fields,
     ]),
   );
-  return listVariantSamples(commands, name).filter((command) =>
-    checks ? !checks.isCommand(command) : typeof parse(command) === "string",
-  );
+  return listVariantSamples(commands, name)
+    .filter(isForEveryRelease(name))
+    .filter((command) =>
+      checks ? !checks.isCommand(command) : typeof parse(command) === "string",
+    );
 };
 
 /** Answers a client's requests with every sample of a result. */
@@ -121,9 +132,11 @@ const sendResults = async (from: Version, to: Version, name: string) => {
     request: (session, seq): void => transport.reply(session, seq, sent[answered++]),
   });
   const { results, commands } = protocol.schema;
-  const sent: Tagged[] = [results, protocol.otherResults ?? {}].flatMap((variants) =>
-    Object.keys(variants).length === 0 ? [] : listVariantSamples(variants, name),
-  );
+  const sent: Tagged[] = [results, protocol.otherResults ?? {}]
+    .flatMap((variants) =>
+      Object.keys(variants).length === 0 ? [] : listVariantSamples(variants, name),
+    )
+    .filter(isForEveryRelease(name));
   const { connect } = await loadRelease(to);
   const client = connect(await loadProtocol(to, name), {
     at: [transport.address],

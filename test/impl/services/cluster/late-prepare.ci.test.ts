@@ -1,6 +1,7 @@
 // A running store must abort the work that its resource manager prepared too late, and no other.
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
+import { WorkNames } from "../../../../impl/commit/two-phase-commit/work-names.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
@@ -36,7 +37,10 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
   const order = (id: string, stores = ["shop"]) =>
     cluster.nodes.till.transaction({ id, work: stores.map((store) => ({ store, work: id })) });
   const listAlarms = async () => (await cluster.nodes.shop.status()).alarms ?? [];
-  return { cluster, prepared, resource, start, order, listAlarms };
+  const names = new WorkNames("shop");
+  names.setLog(cluster.nodes.shop.node.incarnation);
+  // `first` is the name of the first transaction's work.
+  return { cluster, prepared, resource, start, order, listAlarms, first: names.format("1.1") };
 };
 
 const withShop = (
@@ -45,13 +49,13 @@ const withShop = (
 ) => withCluster("raft", async (cluster) => body(await startShop(cluster, options)));
 
 test.each([0, 2])("a failed prepare that lands %i orders later is aborted alone", (orders) =>
-  withShop(async ({ prepared, resource, order }) => {
+  withShop(async ({ prepared, resource, order, first }) => {
     resource.prepare.mockRejectedValueOnce(new Error("the query timed out"));
     expect(await order("lamp")).toMatchObject({ type: "aborted" });
     for (let i = 0; i < orders; i++) await order(`sofa ${i}`);
     await sleep(WAIT_MS);
     const strangers = ["payroll", "quorate-1", "2024.11"];
-    for (const name of ["1.1", ...strangers]) prepared.add(name);
+    for (const name of [first, ...strangers]) prepared.add(name);
     await sleep(WAIT_MS);
     expect([...prepared]).toEqual(strangers);
   }),
@@ -71,9 +75,9 @@ test("with sweep: false, a running store does not call recover", () =>
   ));
 
 test("work that lands after a restart is aborted, although the store has no record of it", () =>
-  withShop(async ({ prepared, start }) => {
+  withShop(async ({ prepared, start, first }) => {
     await start("shop");
-    prepared.add("1.1");
+    prepared.add(first);
     await sleep(WAIT_MS);
     expect([...prepared]).toEqual([]);
   }));
@@ -101,16 +105,16 @@ test("slow calls and outdated lists make the sweep abort nothing", () =>
   }));
 
 test.each([0, 2])("a commit that the database loses %i orders later is repeated", (orders) =>
-  withShop(async ({ prepared, resource, order, listAlarms }) => {
+  withShop(async ({ prepared, resource, order, listAlarms, first }) => {
     await sleep(VOTE_MS);
     for (let i = 0; i <= orders; i++) {
       await order(`lamp ${i}`);
       await sleep(1_000);
     }
     resource.commit.mockClear();
-    prepared.add("1.1");
+    prepared.add(first);
     await sleep(WAIT_MS);
-    expect(resource.commit.mock.calls).toEqual([["1.1"]]);
+    expect(resource.commit.mock.calls).toEqual([[first]]);
     expect(resource.abort).not.toHaveBeenCalled();
     expect(await listAlarms()).toEqual([]);
   }),
@@ -119,40 +123,40 @@ test.each([0, 2])("a commit that the database loses %i orders later is repeated"
 test.each(["before", "after"])(
   "work that was committed just %s a restart and is prepared again raises an alarm",
   (when) =>
-    withShop(async ({ prepared, start, order, listAlarms }) => {
+    withShop(async ({ prepared, start, order, listAlarms, first }) => {
       if (when === "after") await start("shop");
       await order("lamp");
       await sleep(1_000);
       if (when === "before") await start("shop");
       await order("sofa");
-      prepared.add("1.1");
+      prepared.add(first);
       await sleep(WAIT_MS);
-      expect(await listAlarms()).toEqual([expect.stringContaining("1.1 was committed")]);
-      expect(prepared.delete("1.1")).toBe(true);
+      expect(await listAlarms()).toEqual([expect.stringContaining(`${first} was a commit`)]);
+      expect(prepared.delete(first)).toBe(true);
       await sleep(WAIT_MS);
       expect(await listAlarms()).toEqual([]);
     }),
 );
 
 test("work in doubt stays prepared, also after a restart", () =>
-  withShop(async ({ cluster, prepared, start, order }) => {
+  withShop(async ({ cluster, prepared, start, order, first }) => {
     await cluster.stop("bank");
     order("lamp", ["shop", "bank"]).catch(() => {});
     await sleep(WAIT_MS);
     await start("shop");
     await sleep(WAIT_MS);
-    expect([...prepared]).toEqual(["1.1"]);
+    expect([...prepared]).toEqual([first]);
   }));
 
 test("a replacement store raises an alarm for work that the lost one may have voted for", () =>
-  withShop(async ({ prepared, start, order, listAlarms }) => {
+  withShop(async ({ prepared, start, order, listAlarms, first }) => {
     await order("lamp");
     await sleep(1_000);
     await start("shop", true);
-    prepared.add("1.1");
+    prepared.add(first);
     await sleep(WAIT_MS);
-    expect(await listAlarms()).toEqual([expect.stringContaining("outcome of 1.1 is unknown")]);
-    expect(prepared.delete("1.1")).toBe(true);
+    expect(await listAlarms()).toEqual([expect.stringContaining(`outcome of ${first} is unknown`)]);
+    expect(prepared.delete(first)).toBe(true);
     await sleep(WAIT_MS);
     expect(await listAlarms()).toEqual([]);
   }));

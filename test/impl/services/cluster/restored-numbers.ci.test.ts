@@ -12,14 +12,18 @@ const IDS = ["a", "b"];
 
 type Issue = (node: Untyped, name: string) => Promise<number>;
 
+/** The token of a lock that is acquired once, and then only renewed. */
+let keptToken = 0;
+
 const NUMBERS: readonly (readonly [kind: string, machine: object, issue: Issue])[] = [
   ["fencing tokens", lockService, async (node, name) => (await node.acquire({ name })).token],
   [
     "lease numbers",
     lockService,
     async (node) => {
-      await node.acquire({ name: "kept" });
-      await node.renew({ name: "kept", token: 1 });
+      const { token = keptToken } = await node.acquire({ name: "kept" });
+      keptToken = token;
+      await node.renew({ name: "kept", token });
       return (await node.holder({ name: "kept" })).lease;
     },
   ],
@@ -85,11 +89,13 @@ test("recovery after a restore leaves alone what the old cluster may have commit
         type: "committed",
       });
     await cluster.create(IDS, coordinator);
-    await commit(await prepare());
+    const first = await prepare();
+    await commit(first);
     const undecided = await prepare();
     const file = await cluster.backUp("a");
     await commit(undecided);
-    await commit(await prepare());
+    const later = await prepare();
+    await commit(later);
 
     // The second restore is from a backup of the first, so it has to keep what that one skipped.
     await restoreFrom(cluster, coordinator, file);
@@ -99,10 +105,12 @@ test("recovery after a restore leaves alone what the old cluster may have commit
     const stores = coordinated(cluster.nodes.a, { bank }, { logger });
     expect(await stores.transaction({ bank: "new" })).toMatchObject({ type: "committed" });
     await sleep(5_000);
-    await expect(stores.recover()).rejects.toThrow(/quorate-2, which.*quorate-3, which/);
+    await expect(stores.recover()).rejects.toThrow(
+      RegExp(`quorate-${undecided}, which.*quorate-${later}, which`),
+    );
     expect([bank.done, bank.recover()]).toEqual([
-      ["new", "payment 1"],
-      ["quorate-2", "quorate-3"],
+      ["new", `payment ${first}`],
+      [`quorate-${undecided}`, `quorate-${later}`],
     ]);
   }));
 
@@ -117,7 +125,7 @@ test("a transaction whose coordinator is restored while it prepares is not abort
     };
     await expect(
       coordinated(client, { bank: { ...bank, prepare } }).transaction({ bank: "payment" }),
-    ).rejects.toThrow("the outcome of quorate-1 is unknown");
-    expect(bank.recover()).toEqual(["quorate-1"]);
+    ).rejects.toThrow(/the outcome of quorate-\S+ is unknown/);
+    expect(bank.recover()).toHaveLength(1);
     await client.close();
   }));
