@@ -1,11 +1,11 @@
 // The names by which a resource manager knows a store's transactions.
 //
 // Every cluster has a transaction 1.1, and several stores may share a database. So a store calls its
-// work `1.1-7c0e5f0c2a91d4e7`: four digits stand for the store's name, and twelve are the random id
+// work `1.1-7c0e5f0c2a91d4e7`. Four digits are a hash of `StoreNames`, and twelve are the random id
 // of its log. It leaves other names alone, except for two kinds that it has inherited:
 //
 // - `1.1`, if its log is from a time when names had no id.
-// - Those of the lost store that it replaces, which had the same name and another log.
+// - Those of the lost store that it replaces, which had the same `StoreNames` and another log.
 import { createHash } from "node:crypto";
 import type { NodeId } from "../../runtime/core.ts";
 import { BEFORE_ALL, type Participant, votesKnownSince } from "./state.ts";
@@ -17,14 +17,22 @@ export const WORK_NAME: RegExp = /^([1-9]\d{0,14}\.[1-9]\d{0,14})(?:-([0-9a-f]{1
 const STORE_DIGITS = 4;
 const LOG_DIGITS = 12;
 
+/** The names that a store shares with any store that replaces it. */
+export interface StoreNames {
+  readonly cluster: string;
+  readonly coordinator: NodeId;
+  readonly store: NodeId;
+}
+
 export class WorkNames {
   readonly #storeId: string;
   #id: string | undefined;
   /** The inherited names of the work that is being finished. */
   readonly #adopted = new Map<TransactionKey, string>();
 
-  constructor(store: NodeId) {
-    this.#storeId = createHash("sha256").update(store).digest("hex").slice(0, STORE_DIGITS);
+  constructor({ cluster, coordinator, store }: StoreNames) {
+    const text = JSON.stringify([cluster, coordinator, store]);
+    this.#storeId = createHash("sha256").update(text).digest("hex").slice(0, STORE_DIGITS);
   }
 
   /** Call this once the log is open. The last digits of its incarnation are random. */
@@ -56,7 +64,7 @@ export class WorkNames {
     return own;
   }
 
-  /** Returns the transactions among `names` that a lost store of this name may have prepared. */
+  /** Returns the transactions among `names` that this store's predecessor may have prepared. */
   selectReplaced(names: readonly string[]): Set<TransactionKey> {
     const candidates = names.map(parseName).filter(({ id }) => this.#mayBeOfThisStore(id));
     return new Set(candidates.map(({ key }) => key));

@@ -105,10 +105,11 @@ const simulateTransaction = async (
     };
   };
   const startProcess = () =>
-    coordinated(coordinatorClient, {
-      rm1: createResourceManager("rm1"),
-      rm2: createResourceManager("rm2"),
-    });
+    coordinated(
+      coordinatorClient,
+      { rm1: createResourceManager("rm1"), rm2: createResourceManager("rm2") },
+      { logger: { info() {}, warn() {}, error() {} } },
+    );
   /** Runs all calls in random order. Returns false if a step diverges from the spec. */
   const runPendingCalls = async (): Promise<boolean> => {
     for (await setImmediate(); calls.length > 0; await setImmediate()) {

@@ -108,7 +108,7 @@ const startCluster = async ({
       amount,
       work: [{ store: "shop", work: goods }],
     });
-  const names = new WorkNames("shop");
+  const names = new WorkNames({ cluster: "quorate", coordinator: "till", store: "shop" });
   names.setLog(store.node.incarnation);
   /** Returns what the first log of the store calls a transaction. */
   const nameOf = (key: TransactionKey) => names.format(key);

@@ -37,7 +37,7 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
   const order = (id: string, stores = ["shop"]) =>
     cluster.nodes.till.transaction({ id, work: stores.map((store) => ({ store, work: id })) });
   const listAlarms = async () => (await cluster.nodes.shop.status()).alarms ?? [];
-  const names = new WorkNames("shop");
+  const names = new WorkNames({ cluster: "quorate", coordinator: "till", store: "shop" });
   names.setLog(cluster.nodes.shop.node.incarnation);
   // `first` is the name of the first transaction's work.
   return { cluster, prepared, resource, start, order, listAlarms, first: names.format("1.1") };
