@@ -153,12 +153,15 @@ const hasRunCommands = ({ answered }: Replica): boolean => {
   return true;
 };
 
-/** A session that has run a command leaves a trace. `begun` marks a cluster command. */
+/** Stands for a cluster command. A machine's own result `begun` differs in having fields. */
+const CLUSTER_COMMAND_MARK = { type: "begun" };
+
+/** A session that has run a command leaves a trace. */
 const hasResults = (answered: Replica["answered"]): boolean => {
   for (const session in answered)
     if (session !== METADATA_SESSION)
       for (const key in answered[session])
-        if (answered[session][key]?.type !== "begun") return true;
+        if (!isDeepEqual(answered[session][key], CLUSTER_COMMAND_MARK)) return true;
   return false;
 };
 
