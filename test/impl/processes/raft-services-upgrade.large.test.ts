@@ -21,6 +21,8 @@ const WRITES_PER_STAGE = 5;
 
 interface Service {
   readonly current: object;
+  /** Whether this release has raised the version of the service's state machine. */
+  readonly hasNewMachine?: true;
   start(release: Untyped, placement: Placement & { join: boolean }): Promise<Untyped>;
   connect(release: Untyped, at: Address[]): Untyped;
   /** Makes a write, and returns a function that checks that it is still there. */
@@ -53,6 +55,7 @@ const SERVICES: Record<string, Service> = {
   },
   "lock-service": {
     current: lockEntry,
+    hasNewMachine: true,
     ...replicate("lockService"),
     write: async (client, name) => {
       const { token } = await client.acquire({ name });
@@ -62,6 +65,7 @@ const SERVICES: Record<string, Service> = {
   },
   "commit-coordinator": {
     current: coordinatorEntry,
+    hasNewMachine: true,
     ...replicate("coordinator"),
     write: async (client, participant) => {
       const { transaction } = await client.begin({
@@ -88,7 +92,7 @@ const SERVICES: Record<string, Service> = {
 
 test.each(Object.entries(SERVICES))(
   "%s keeps its writes when disks are replaced during a rolling upgrade",
-  async (entry, { current, start, connect, write }) => {
+  async (entry, { current, hasNewMachine, start, connect, write }) => {
     const released = await importRelease<object>(entry);
     const replaced = new Set<string | undefined>();
     const startWith =
@@ -110,13 +114,17 @@ test.each(Object.entries(SERVICES))(
 
     const checks: (() => Promise<void>)[] = [];
     const work = async () => void checks.push(await write(client, `name-${checks.length}`));
+    // A new machine takes over once no old node is a member, and no old node can join after that.
+    const upgradeAndReplace = [
+      () => restart("b", startWith(current)),
+      () => replaceDisk("c", released),
+    ];
     for (const change of [
       async () => {},
       () => replaceDisk("a", current),
       () => restart("a", startWith(released)),
       () => restart("a", startWith(current)),
-      () => restart("b", startWith(current)),
-      () => replaceDisk("c", released),
+      ...(hasNewMachine ? upgradeAndReplace.toReversed() : upgradeAndReplace),
       () => restart("c", startWith(current)),
       // Only the new disks remain.
       () => nodes.b.close(),

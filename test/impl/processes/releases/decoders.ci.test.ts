@@ -73,6 +73,10 @@ const openEndpoint = async (
 const isUnsentCommit = (message: Tagged): boolean =>
   JSON.stringify(message).includes('{"type":"Commit","index":');
 
+/** The schema allows the coordinator's `identity`, but nodes send it only within `$versioned`. */
+const hasBareIdentity = (message: Tagged): boolean =>
+  JSON.stringify(message).includes('{"type":"identity"');
+
 /** Sends every sample of a message. Rejects with the receiver's reason if it closes the connection. */
 const sendMessages = async (from: Version, to: Version, name: string) => {
   const { protocol, transport, isMessage } = await openEndpoint(from, name, "a");
@@ -81,7 +85,9 @@ const sendMessages = async (from: Version, to: Version, name: string) => {
     ...(listSamples(gossipMessage, "$gossip") as Tagged[]),
   ]
     // Not every protocol has a supervisor, and a node sends some messages only to itself.
-    .filter((message) => isMessage(message) && !isUnsentCommit(message));
+    .filter(
+      (message) => isMessage(message) && !isUnsentCommit(message) && !hasBareIdentity(message),
+    );
   const received: Tagged[] = [];
   let finish: (problem?: string) => void;
   const finished = new Promise<string | undefined>((resolve) => (finish = resolve));

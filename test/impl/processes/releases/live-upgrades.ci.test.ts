@@ -47,11 +47,20 @@ const failOver = async (site: Site, service: ServiceName, id: string): Promise<v
   await expectAllServing(site);
 };
 
+/** A store of 0.13.0 does not recognize the names of work that this release has prepared. */
+const finishPreparedWork = async (site: Site): Promise<void> => {
+  site.isWriting = false;
+  await site.until(() => site.write("a"));
+  await site.until(() => site.read("a"));
+};
+
 /** Restarts all nodes with another release, or without one with the current code. */
 const changeRelease = async (site: Site, service: ServiceName, release?: object): Promise<void> => {
   const restart = async (id: string): Promise<void> => {
     site.world.note(`OPERATOR: ${release ? "roll back" : "upgrade"} ${id}`);
+    if (release && service === "two-phase-commit") await finishPreparedWork(site);
     await site.start(id, { release });
+    site.isWriting = true;
     await expectAllServing(site);
   };
   const leader = await findLeader(site, service);
