@@ -1,34 +1,64 @@
 // Lists that travel in pages. A node answers each request with one page, so that a large store
 // neither exceeds a frame nor stalls the node. The command's method collects the pages.
 //
-// A page does not say whether more follow, because clients of 0.12.0 reject an unknown field. So a
-// list ends with the first page that is not full, and one with a limit asks for one item too many.
+// An ordinary page does not say whether more follow, because clients of earlier releases reject an
+// unknown field. So a list ends with the first page that is not full, and one with a limit asks for
+// one item too many.
 import { z } from "zod";
-import type { FieldTypes, Tagged } from "./schema.ts";
+import type { FieldTypes, Tagged, Variants } from "./schema.ts";
 
-/** The items in one request. Every store's field `most` must allow this many. */
-const PAGE_SIZE = 1_000;
+/** The keys in one request. A store's field `most` must allow this many. */
+export const KEYS_PER_PAGE = 1_000;
 
-/** Describes the pages of a command that has the field `most`. */
-export interface Paging<Item> {
-  /** The field of the result that holds the items, such as `keys`. */
-  readonly field: string;
-  /** Returns the fields of the command that ask for the items after this one. */
-  continueAfter(item: Item): object;
-  /** Recognizes that item in the next page, if those fields cannot leave it out. */
-  isRepeat?(item: Item, last: Item): boolean;
+/** One call of a list's method. */
+export interface ListCall {
+  readonly command: Tagged;
+  /** How many items are needed, which is `Infinity` for all. */
+  readonly wanted: number;
+  /** The commands of the protocol. */
+  readonly commands: Variants;
+  /** Sends any of those commands. */
+  request(command: Tagged): Promise<unknown>;
 }
 
-/** The pages of a command that has the field `after`, and returns `keys`. */
-export const PAGES_OF_KEYS: Paging<string> = {
+/** Says how to read the list of a command that has the field `most`. */
+export interface Paging {
+  /** The field of the result that holds the items, such as `keys`. */
+  readonly field: string;
+  /** Returns a result with all items or at least the wanted ones, or a result that is no list. */
+  collect(call: ListCall): Promise<unknown>;
+}
+
+export interface PageOfKeys extends Tagged {
+  readonly keys?: readonly string[];
+  /** Set if the node has cut the page short because of its size. */
+  readonly more?: boolean;
+}
+
+export const isLastPage = ({ keys = [], more }: PageOfKeys, most: number): boolean =>
+  keys.length < most && !more;
+
+/** The pages of a command that has the field `after`, and returns `keys`. Each is its own read. */
+export const PAGES_OF_KEYS: Paging = {
   field: "keys",
-  continueAfter: (after) => ({ after }),
+  collect: async ({ command, wanted, request }) => {
+    const keys: string[] = [];
+    for (;;) {
+      const most = Math.min(KEYS_PER_PAGE, wanted - keys.length);
+      const position = keys.length === 0 ? {} : { after: keys.at(-1) };
+      const next = { ...command, ...position, most };
+      const page = (await request(next)) as PageOfKeys;
+      if (page.keys === undefined) return page;
+      keys.push(...page.keys);
+      if (isLastPage(page, most) || keys.length >= wanted) return { type: page.type, keys };
+    }
+  },
 };
 
-const pagings = new WeakMap<z.ZodType, Paging<unknown>>();
+const pagings = new WeakMap<z.ZodType, Paging>();
 
 /** Returns the type for a field called `most`, which makes its command's method collect pages. */
-export const pageLimit = <T extends z.ZodType, Item>(type: T, paging: Paging<Item>): T => {
+export const pageLimit = <T extends z.ZodType>(type: T, paging: Paging): T => {
   pagings.set(type, paging);
   return type;
 };
@@ -38,8 +68,7 @@ export const withMore = <F extends FieldTypes>(
   fields: F,
 ): F & { readonly more: z.ZodOptional<z.ZodBoolean> } => fields as never;
 
-export const findPaging = ({ most }: FieldTypes): Paging<unknown> | undefined =>
-  most && pagings.get(most);
+export const findPaging = ({ most }: FieldTypes): Paging | undefined => most && pagings.get(most);
 
 /** Returns the fields as the caller of the method sees them, whose limit is not that of a page. */
 export const withListLimit = (fields: FieldTypes): FieldTypes => {
@@ -49,28 +78,18 @@ export const withListLimit = (fields: FieldTypes): FieldTypes => {
   return { ...fields, most: z.int().min(0).optional().describe(description) };
 };
 
-/** Returns the whole list, or the first result that is no page, such as a refusal. */
-export const collectPages = async (
-  { field, continueAfter, isRepeat }: Paging<unknown>,
-  command: Tagged & { readonly most?: number | undefined },
-  request: (command: Tagged) => Promise<unknown>,
+/** Returns the list up to the command's `most`, or a result that is no list, such as `moved`. */
+export const collectList = async (
+  { field, collect }: Paging,
+  call: Omit<ListCall, "wanted">,
 ): Promise<unknown> => {
-  const { most } = command;
+  const { most } = call.command as { readonly most?: number };
   // The node says what is wrong with such a limit.
-  if (most !== undefined && !(Number.isSafeInteger(most) && most >= 0)) return request(command);
+  if (most !== undefined && !(Number.isSafeInteger(most) && most >= 0))
+    return call.request(call.command);
   const wanted = (most ?? Number.POSITIVE_INFINITY) + 1;
-  const items: unknown[] = [];
-  for (;;) {
-    const last = items.at(-1);
-    const mayRepeat = last !== undefined && isRepeat !== undefined;
-    const size = Math.min(PAGE_SIZE, wanted - items.length + (mayRepeat ? 1 : 0));
-    const position = last === undefined ? {} : continueAfter(last);
-    const result = (await request({ ...command, ...position, most: size } as Tagged)) as object;
-    const page: unknown = Reflect.get(result, field);
-    if (!Array.isArray(page)) return result;
-    items.push(...page.filter((item) => !(mayRepeat && isRepeat(item, last))));
-    if (page.length === size && items.length < wanted) continue;
-    if (most === undefined) return { ...result, [field]: items };
-    return { ...result, [field]: items.slice(0, most), more: items.length > most };
-  }
+  const result = (await collect({ ...call, wanted })) as object;
+  const items: unknown = Reflect.get(result, field);
+  if (most === undefined || !Array.isArray(items)) return result;
+  return { ...result, [field]: items.slice(0, most), more: items.length > most };
 };

@@ -4,7 +4,7 @@ import { interval, name, natural, node as nodeName, text, z } from "../../kit/fi
 import { type Paging, pageLimit, withMore } from "../../kit/paged-list.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { refusalFields } from "../../kit/refusals.ts";
-import { schema } from "../../kit/schema.ts";
+import { schema, type Tagged } from "../../kit/schema.ts";
 import { hashText } from "../hash.ts";
 
 export const SLOTS = 256;
@@ -35,10 +35,11 @@ const slotStatus = z.object({
     .nullable(),
 });
 
-const PAGES_OF_ROWS: Paging<{ readonly sort: string }> = {
+/** All rows of a key fit into one message, so a list is one request, and shows one moment. */
+const ROWS_IN_ONE_PAGE: Paging = {
   field: "rows",
-  continueAfter: (row) => ({ from: row.sort }),
-  isRepeat: (row, last) => row.sort === last.sort,
+  collect: ({ command, wanted, request }) =>
+    request({ ...command, most: Math.min(wanted, Number.MAX_SAFE_INTEGER) } as Tagged),
 };
 
 const row = { key, sort: sort.default("").describe("sort key, which orders the rows of a key") };
@@ -50,7 +51,7 @@ export const rowCommands = {
     key,
     from: sort.default("").describe("first sort key to list"),
     until: sort.optional().describe("sort key at which to stop, exclusive"),
-    most: pageLimit(natural.min(1).default(100), PAGES_OF_ROWS),
+    most: pageLimit(natural.min(1).default(100), ROWS_IN_ONE_PAGE),
   },
 };
 /** Set only to the value from an `ask` result for the same key. */

@@ -4,19 +4,21 @@
 // It has its own commands (`get`, `put`, …), and it executes batches of Redis commands (`run` and
 // `read`) through `execute.ts` and the `*-commands.ts` tables. `store.ts` holds the data for both.
 // `store-chunks.ts` streams it, `admission.ts` checks writes before they are logged, and `watch.ts`
-// and `waiting.ts` follow its changes. `redis/` is the server that speaks the Redis protocol.
+// and `waiting.ts` follow its changes. `list-keys.ts` joins the pages of a list. `redis/` is the
+// server that speaks the Redis protocol.
 
 import { addWatchSupport, trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
-import { PAGES_OF_KEYS, pageLimit, withMore } from "../../kit/paged-list.ts";
+import { pageLimit } from "../../kit/paged-list.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { admitWrite } from "./admission.ts";
 import { fromStoredKey, RESERVED, toStoredKey } from "./binary-text.ts";
 import { type Change, type Cursor, isBefore } from "./change-history.ts";
 import { collectKeys, executeCommands } from "./execute.ts";
 import { parseNarrowTime, parseWideTime } from "./integers.ts";
+import { KEYS_OF_ONE_MOMENT } from "./list-keys.ts";
 import { reply } from "./reply.ts";
 import { isFromOtherRestore, markRestored, skipVersionsAtFirstWrite } from "./restored-versions.ts";
 import {
@@ -120,6 +122,18 @@ const writeKey = (store: Store, key: string, value: string | null, ttl?: number)
     : { type: "value", value, version, expires };
 };
 
+/**
+ * A page must fit into a frame of 16 MiB. The limit is no lower, because clients of earlier releases
+ * fail on a page that was cut short.
+ */
+const MAX_PAGE_BYTES = 15 * 2 ** 20;
+
+const toPage = (keys: string[]): { type: "keys"; keys: string[]; more?: boolean } => {
+  let bytes = 0;
+  const end = keys.findIndex((key) => (bytes += Buffer.byteLength(key)) > MAX_PAGE_BYTES);
+  return end < 0 ? { type: "keys", keys } : { type: "keys", keys: keys.slice(0, end), more: true };
+};
+
 const readChanges = (store: Store, prefix: string, after: Cursor) => {
   const history = getHistory(store);
   if (isBefore(after, history.start) || isFromOtherRestore(store, after)) {
@@ -153,13 +167,14 @@ export const keyValue = replicated({
       rewind,
     },
     /**
-     * Lists the keys with `prefix` that come after `after`, in order. Its method returns them all,
-     * unless it is given `most`. The result then has `more`, which says whether others follow.
+     * Lists the keys with `prefix` that come after `after`, in order. Its method returns all those
+     * of one moment, unless it is given `most`. The result then has `more`, which says whether
+     * others follow.
      */
     list: {
       prefix: z.string().default("").describe("only keys with this prefix"),
       after: z.string().default("").describe("start after this key"),
-      most: pageLimit(natural.max(1_000).default(100), PAGES_OF_KEYS),
+      most: pageLimit(natural.max(1_000).default(100), KEYS_OF_ONE_MOMENT),
       now,
     },
     /** Executes Redis commands atomically, if the `watched` keys still have the given versions. */
@@ -188,7 +203,7 @@ export const keyValue = replicated({
     value: { value: z.string().nullable(), version, expires: natural.optional() },
     /** A `cas` changed nothing, because the key has this value. */
     different: { value: z.string().nullable(), version, expires: natural.optional() },
-    keys: withMore({ keys: z.array(z.string()) }),
+    keys: { keys: z.array(z.string()), more: z.boolean().optional() },
     /**
      * Replies in order. If there are fewer than commands, the rest were not executed, because the
      * answer would be too long.
@@ -243,10 +258,7 @@ export const keyValue = replicated({
         if (fromStoredKey(name) !== RESERVED && isListed(name)) keys.push(name);
       }
       // The reserved key is stored under another name, and so is out of order.
-      return {
-        type: "keys",
-        keys: isListed(RESERVED) ? [...keys, RESERVED].sort().slice(0, most) : keys,
-      };
+      return toPage(isListed(RESERVED) ? [...keys, RESERVED].sort().slice(0, most) : keys);
     },
     run: (store, { calls, whole, watched, watching = [], wideTimes, now, rewind }) => {
       beginWrite(store, now, rewind);

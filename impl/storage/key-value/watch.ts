@@ -34,7 +34,7 @@ export class WatchCompacted extends Error {
   }
 }
 
-type WatchResult =
+export type WatchResult =
   | { readonly type: "changes"; readonly changes: readonly Change[]; readonly cursor: Cursor }
   | { readonly type: "compacted"; readonly oldest: number }
   | { readonly type: "expired" };

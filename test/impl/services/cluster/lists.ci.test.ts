@@ -88,7 +88,8 @@ test("a list travels in pages, which all take the options of the call", () =>
     await Promise.all(KEYS.map((key) => a.put({ key, value: "" })));
     const before = (await a.status()).requests.taken;
     expect((await a.list({ stale: true })).keys).toEqual(KEYS);
-    expect((await a.status()).requests.taken - before).toBe(3);
+    // A first try, three pages, and the store's cursor before and after them.
+    expect((await a.status()).requests.taken - before).toBe(6);
 
     const aborter = new AbortController();
     const listing = a.list({}, { signal: aborter.signal });
