@@ -22,6 +22,7 @@
 import { dictionary, interval, natural, node as nodeName, z } from "../../kit/fields.ts";
 import { newMemberFields } from "../../kit/log/cluster-commands.ts";
 import { type Node, protocol } from "../../kit/protocol.ts";
+import { refusalFields } from "../../kit/refusals.ts";
 import { schema } from "../../kit/schema.ts";
 import type { Member as ClusterMember } from "../../runtime/core.ts";
 
@@ -65,7 +66,7 @@ const membershipSchema = schema({
     "add-member": newMemberFields,
     "remove-member": { id: nodeName.describe("name of the node to remove; stop it afterwards") },
   },
-  results: { members: { members: z.array(z.object(memberFields)) } },
+  results: { members: { members: z.array(z.object(memberFields)) }, refused: refusalFields },
   timers: {
     period: {},
     /** The direct ping has timed out. */
@@ -158,8 +159,12 @@ export const gossipMembership = protocol(
       },
       "remove-member": (node, { id }, request) => {
         const before = node.state.members[id];
-        if (before !== undefined)
-          recordUpdate(node, { ...before, status: "left", generation: getGeneration(before) + 1 });
+        if (!isPresent(node, id)) {
+          const names = node.state.list.map((member) => member.id).join(", ");
+          const why = `${id} is no member; those are ${names}`;
+          return node.reply(request, { type: "refused", why });
+        }
+        recordUpdate(node, { ...before, status: "left", generation: getGeneration(before) + 1 });
         node.reply(request, describeMembers(node));
       },
     },

@@ -7,10 +7,10 @@ import { cutLink } from "../services/cluster/virtual-network.ts";
 import { journalV1 } from "./journal.ts";
 import { addMember } from "./members.ts";
 import {
-  ask,
   expectMembers,
   NODES,
   type Procedure,
+  removeMember,
   type Script,
   type Step,
   startEach,
@@ -27,7 +27,7 @@ const startOnEmptyFolder = (site: Site, id: string, flag: "join" | "replace"): S
   );
 
 const removeAndAdd = (site: Site, id: string): Step[] => [
-  ask(site, "a", "remove-member", { id }),
+  removeMember(site, "a", id),
   startOnEmptyFolder(site, id, "join"),
   addMember(site, id),
   expectMembers(site, NODES),
@@ -38,7 +38,7 @@ const replaceUnderNewName = (site: Site): Step[] => {
   const peers = { a: site.addressOf("a"), b: site.addressOf("b"), d: site.addressOf("c") };
   site.flags.d = { ...site.flags.c, id: "d", peers, data: site.createPath() };
   return [
-    ask(site, "a", "remove-member", { id: "c" }),
+    removeMember(site, "a", "c"),
     step("start d with --join", () => "d" in site.nodes || site.start("d", {}, { join: true })),
     addMember(site, "d"),
     expectMembers(site, ["a", "b", "d"]),
@@ -55,7 +55,7 @@ const replaceAndReviveOldDisk =
     const endCut = cutLink("b", successor);
     await site.install([successor], { peers: { a: old.peers.a, b: old.peers.b } });
     const current = site.flags[successor];
-    await site.until(ask(site, "a", "remove-member", { id: "c" }).run);
+    await site.until(removeMember(site, "a", "c").run);
     // Only a can reach the successor, so it must lead.
     await site.start("b", { config: { election: [4_000, 5_000] } });
     await site.start(successor, {}, { join: true });

@@ -6,6 +6,7 @@ import {
   ignoring,
   NODES,
   type Procedure,
+  removeMember,
   type Script,
   type Step,
   startEach,
@@ -95,7 +96,7 @@ export const memberProcedures: readonly Procedure[] = [
       "a full member": async ({ site, begin }) => {
         await begin();
         return [
-          ask(site, "a", "remove-member", { id: "c" }),
+          removeMember(site, "a", "c"),
           ...stopEach(site, ["c"]),
           expectMembers(site, ["a", "b"]),
         ];
@@ -106,7 +107,7 @@ export const memberProcedures: readonly Procedure[] = [
         void Promise.allSettled([addMember(site, "d").run()]);
         await site.until(async () => (await site.nodes.b.members()).members.length === 4);
         await site.start("a");
-        return [ask(site, "a", "remove-member", { id: "d" }), expectMembers(site, NODES)];
+        return [removeMember(site, "a", "d"), expectMembers(site, NODES)];
       },
     },
   },
