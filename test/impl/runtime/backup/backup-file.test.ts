@@ -9,8 +9,9 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { open } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { backup, restore } from "../../../../impl/kit/backup.ts";
@@ -149,4 +150,20 @@ test("no node starts on an unfinished restore, and a failed one leaves an empty 
   // An open file would keep its space on the full disk.
   if (process.platform === "linux")
     expect(listOpenFiles().filter((path) => path.startsWith(data))).toEqual([]);
+});
+
+test("a backup to a full disk names its file", async () => {
+  const file = newBackupFile();
+  const handle = await open(import.meta.filename);
+  await handle.close();
+  const full = Object.assign(new Error("ENOSPC: no space left on device, write"), {
+    code: "ENOSPC",
+    syscall: "write",
+  });
+  const append = vi.spyOn(Object.getPrototypeOf(handle), "appendFile").mockRejectedValue(full);
+  onTestFinished(() => append.mockRestore());
+  await expect(writeBackupFile(file, { header, batches: [] })).rejects.toMatchObject({
+    code: "ENOSPC",
+    message: `cannot write ${file}: ENOSPC: no space left on device, write`,
+  });
 });
