@@ -143,6 +143,27 @@ const benchLoad = async (only: string, seconds: number, folder: string): Promise
   for (const goal of goals) console.log(goal);
 };
 
+/** Prints only the comparison of three Raft nodes with etcd. `services/raft/3` includes it. */
+const benchAgainstEtcd = async (seconds: number, folder: string): Promise<void> => {
+  const version = etcdVersion();
+  const client = version && buildEtcdClient(folder);
+  if (!client) throw new Error("services/etcd needs etcd and go");
+  const services: Service[] = [];
+  try {
+    services.push(await startService("raft", 3, mkdtempSync(join(folder, "data-"))));
+    services.push(await startEtcd(client, 3, mkdtempSync(join(folder, "data-"))));
+    for (const service of services) {
+      const at = [(await service.leader()) ?? 0];
+      await measure(service, { operation: "put", inFlight: 256, seconds: WARM_UP_SECONDS, at });
+    }
+    const { cpu, node } = describeMachine();
+    console.log(`${cpu}, ${availableParallelism()} cores, Node ${node}, etcd ${version}`);
+    for (const line of await measureGoals(services[0], services[1], seconds)) console.log(line);
+  } finally {
+    await Promise.all(services.map((service) => service.stop()));
+  }
+};
+
 export const benchServices = async (
   only: string,
   seconds: number,
@@ -150,6 +171,7 @@ export const benchServices = async (
 ): Promise<void> => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
+    if (only === "services/etcd") await benchAgainstEtcd(seconds, folder);
     await benchLoad(only, seconds, folder);
     for (const name of ["raft", "multi-paxos"].filter((name) =>
       `services/recovery/${name}`.includes(only),
