@@ -27,7 +27,8 @@ export const findPlan = async (text: string, cwd: string): Promise<ConformancePl
       `--simulate: there is no implementation "${text}"; ${suggestion(text, Object.keys(conformancePlans), "implementations")} For your own, pass the file that exports its conformance plan.`,
     );
   }
-  const exported = Object.entries(await loadModule(target.path, cwd));
+  const module = await loadModule(target.path, cwd);
+  const exported = Object.entries(isPlan(module) ? { default: module } : module);
   const plans = exported.filter(([, value]) => isPlan(value));
   const chosen = plans.filter(([name]) => target.name === undefined || name === target.name);
   if (chosen.length === 1) return chosen[0][1] as ConformancePlan;

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Command } from "commander";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { findProtocols } from "../kit/protocol.ts";
+import { findExports, findProtocols } from "../kit/protocol.ts";
 import type { AnyStateMachine } from "../kit/state-machine.ts";
 import type { LoadModule } from "./command-table.ts";
 import type { FixedSettingReasons, Service } from "./kit-commands.ts";
@@ -26,9 +26,8 @@ export const loadStateMachine = async (
   loadModule: LoadModule,
 ): Promise<AnyStateMachine> => {
   if (path === undefined) return (await import("../storage/key-value/key-value.ts")).keyValue;
-  const machines = Object.values(await loadModule(resolve(path), process.cwd())).filter(
-    isStateMachine,
-  );
+  const module = await loadModule(resolve(path), process.cwd());
+  const machines = findExports(module, isStateMachine);
   if (machines.length === 1) return machines[0];
   throw new SpecError(
     `--machine: ${path} exports ${machines.length} state machines; export exactly one, created with replicated()`,

@@ -53,3 +53,28 @@ test("check works in a bundle for ES2020", async () => {
   });
   expect(execFileSync(process.execPath, [outfile], { encoding: "utf8" })).toBe("violated\n");
 });
+
+const DEFAULT_PROTOCOL = `
+import { protocol, schema } from "quorate/kit";
+export default protocol(
+  { name: "ping", version: 1, schema: schema({ config: {}, messages: {}, records: {}, commands: { ping: {} }, results: {}, timers: {} }) },
+  { initial: () => ({}), apply: {}, checkpoint: () => [], receive: {}, expire: {}, serve: { ping: () => {} } },
+);`;
+const DEFAULT_MACHINE = `
+import { replicated } from "quorate/kit";
+export default replicated({ name: "ping", commands: { ping: {} }, results: { pong: {} }, initial: () => ({}), apply: { ping: () => ({ type: "pong" }) } });`;
+
+test.for([
+  ["protocol", DEFAULT_PROTOCOL, ["./ping.mts"]],
+  ["state machine", DEFAULT_MACHINE, ["raft", "--machine", "./ping.mts"]],
+] as const)("ask finds a %s that is its file's only, default export", async ([, text, args]) => {
+  const cwd = createProject("ping.mts", text);
+  const { stdout, stderr } = await runCliProcess(cwd, "ask", ...args, "--help");
+  expect(stdout, stderr).toMatch(/^ {2}ping/m);
+});
+
+test("--simulate finds a conformance plan that is its file's only, default export", async () => {
+  const cwd = createProject("plan.mts", 'export default { name: "own", setups: [] };');
+  const { findPlan } = await import("../../../checker/cli/find-plan.ts");
+  expect(await findPlan("./plan.mts", cwd)).toMatchObject({ name: "own" });
+});
