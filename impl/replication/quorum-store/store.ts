@@ -85,6 +85,8 @@ export const store = protocol(
     repeats: { isBound, isOnce },
     shares: true,
     sharedSettings: ({ read, write }: QuorumStoreConfig) => ({ read, write }),
+    hasCaughtUp: ({ config, catchUp, joining, blocked = [] }: Replica) =>
+      config.catchUp && catchUp.length === 0 && joining === null && blocked.length === 0,
   },
   {
     initial: (config, self): Replica => {

@@ -1,9 +1,11 @@
 // Decides which nodes store a key. Each data centre has its own hash ring, and holds `copies`
 // copies.
+
 import {
   type HashRing,
   hashRing,
 } from "../../partitioning/consistent-hashing/consistent-hashing.ts";
+import type { FixedSettings } from "../../runtime/server/settings.ts";
 
 export interface Placement {
   readonly centreOf: (node: string) => string;
@@ -46,4 +48,14 @@ export const getPlacement = ({ nodes, copies, centres }: Config): Placement => {
   if (cached?.of !== of)
     cached = { of, placement: buildPlacement({ nodes: [...nodes], copies, centres }) };
   return cached.placement;
+};
+
+/** Returns the settings that decide the placement. No copy would move if they changed. */
+export const fixPlacement = ({ copies, centres }: Config): FixedSettings => {
+  const why = "Keys would get other replicas, and reads would miss what the old ones stored.";
+  const sortedCentres = centres.split(",").sort().join() || "one data centre";
+  return {
+    "--copies": { value: String(copies), why, isAddedIfMissing: true },
+    "--centres": { value: sortedCentres, why, isAddedIfMissing: true },
+  };
 };

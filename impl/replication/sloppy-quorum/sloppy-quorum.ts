@@ -19,10 +19,12 @@
  *             coordinator crashes during a write, only some replicas may have it until a read finds
  *             it. Tombstones are never removed. The membership is fixed.
  */
+
 import { dictionary } from "../../kit/fields.ts";
 import { protocol } from "../../kit/protocol.ts";
 import { defineLimit } from "../../runtime/limit.ts";
 import { beginOperation, onFound, onStored, onTimeout, storeHint } from "./coordinator.ts";
+import { fixPlacement } from "./placement.ts";
 import {
   type Copy,
   isLater,
@@ -37,7 +39,7 @@ const MAX_HANDOFF_BATCH = defineLimit("sloppy-quorum.maxHandoffBatch", 100, { ti
 
 /** A key-value store in which other nodes stand in for replicas that are down. */
 export const sloppyQuorum = protocol(
-  { name: "sloppy-quorum", version: 1, schema: sloppyQuorumSchema },
+  { name: "sloppy-quorum", version: 1, schema: sloppyQuorumSchema, fixedSettings: fixPlacement },
   {
     initial: (): SloppyQuorumState => ({
       copies: dictionary(),

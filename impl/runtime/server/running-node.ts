@@ -17,11 +17,24 @@ export interface LogUpkeep<P extends Protocol>
   measureNeededSpace(state: P["state"]): number;
 }
 
+/** The quorums of a node whose reads and writes each reach only some of the nodes. */
+export interface QuorumOptions<P extends Protocol> {
+  readonly read: number;
+  readonly write: number;
+  readonly nodeCount: number;
+  /** Whether the node's disk has everything that its peers had when this run began. */
+  hasCaughtUp(state: P["state"]): boolean;
+}
+
 export interface NodeOptions<P extends Protocol> {
   readonly core: Core<P>;
   readonly config: P["config"];
   /** The node raises an alarm if a peer connects that has other values for these. */
   readonly sharedSettings?: SharedSettings;
+  /** Receives the shared settings of each peer that connects. */
+  onPeerSettings?(peer: NodeId, settings: SharedSettings | undefined): void;
+  /** With these, the node refuses a change that would give stale reads (quorum-guard.ts). */
+  readonly quorums?: QuorumOptions<P> | undefined;
   /** Rewrites the messages to peers of an earlier release. */
   readonly chooseDowngrade?: DowngradeChooser | undefined;
   /** The node notes here which members it refuses for their disks, for the core to read. */

@@ -8,9 +8,14 @@ import type { NodeId } from "../core.ts";
 import { PRIVATE_FILE_MODE } from "../wal/private-files.ts";
 
 /** Maps each option to its value, and to an explanation of why it must not change. */
-export type FixedSettings = Readonly<
-  Record<`--${string}`, { readonly value: string; readonly why: string }>
->;
+export type FixedSettings = Readonly<Record<`--${string}`, FixedSetting>>;
+
+interface FixedSetting {
+  readonly value: string;
+  readonly why: string;
+  /** Earlier releases did not save this option, so a folder that lacks it takes the next start's. */
+  readonly isAddedIfMissing?: boolean;
+}
 
 /** Fixes the set of nodes, for protocols that rely on majorities. */
 export const fixedPeers = (nodes: readonly NodeId[]): FixedSettings => ({
@@ -48,13 +53,19 @@ export const requireSameSettings = (data: string, settings: FixedSettings): void
   }
 };
 
-/** Saves the settings unless they exist. Call this only while the open log locks the folder. */
+/** Saves the settings at the first start. Call this only while the open log locks the folder. */
 export const saveSettings = (data: string, settings: FixedSettings): void => {
   const file = join(data, SETTINGS_FILE);
-  if (readSettings(file) !== undefined) return;
-  const values = Object.fromEntries(
-    Object.entries(settings).map(([option, { value }]) => [option, value]),
+  const saved = readSettings(file);
+  const added = Object.entries(settings).flatMap(([option, { value, isAddedIfMissing }]) =>
+    saved === undefined || (isAddedIfMissing && !(option in saved)) ? [[option, value]] : [],
   );
+  if (saved === undefined || added.length > 0)
+    writeSettings(file, { ...saved, ...Object.fromEntries(added) });
+};
+
+/** Replaces a file of settings atomically. */
+export const writeSettings = (file: string, values: Readonly<Record<string, string>>): void => {
   writeDurably(`${file}.new`, `${JSON.stringify(values, null, 2)}\n`);
   renameSync(`${file}.new`, file);
 };
@@ -94,7 +105,8 @@ export const withSettings = async <N>(
   return node;
 };
 
-const readSettings = (file: string): Readonly<Record<string, string>> | undefined => {
+/** Returns undefined if there is no such file. @throws SettingsError if it is unreadable. */
+export const readSettings = (file: string): Readonly<Record<string, string>> | undefined => {
   let text: string;
   try {
     text = readFileSync(file, "utf8");

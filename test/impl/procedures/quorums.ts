@@ -17,7 +17,12 @@ const changeWithoutC =
         await site.until(() => site.write("a"));
         await site.until(() => site.read("b"));
       }),
-      ...startEach(site, ["c"], { config: configOfC }),
+      step("start c", async () => {
+        // A node that reaches its peers would refuse the old values.
+        const endCut = configOfC === OLD ? site.world.cut?.("c") : undefined;
+        await site.start("c", { config: configOfC });
+        if (endCut) await site.read("c").finally(endCut);
+      }),
     ];
   };
 
@@ -28,5 +33,5 @@ export const quorumsWithNodeDown: Procedure = {
     "`--read` is not lowered, `--write` is not raised, and the node returns with the new values.",
   services: ["quorum-store"],
   script: changeWithoutC(NEW),
-  mistakes: { "the node returns with the old values": changeWithoutC(OLD) },
+  mistakes: { "the node returns with the old values, and reaches no peer": changeWithoutC(OLD) },
 };

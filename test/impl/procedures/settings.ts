@@ -1,5 +1,6 @@
 // The procedures that restart nodes with other settings.
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { importRelease } from "../processes/rolling-upgrade.ts";
 import { createAuthority } from "../runtime/tcp/certificates.ts";
 import {
@@ -108,9 +109,14 @@ export const settingProcedures: readonly Procedure[] = [
       "to smaller writes": changeQuorums({ read: 1, write: 3 }, { read: 3, write: 1 }),
     },
     mistakes: {
-      "the nodes get the new values at once": async ({ site, begin }) => {
+      "nodes that have not saved their quorums get the new values at once": async ({
+        site,
+        begin,
+      }) => {
         await begin();
-        return startEach(site, NODES.toReversed(), { config: { read: 1, write: 3 } });
+        for (const id of NODES) rmSync(join(site.flags[id].data, ".quorums.json"));
+        const ids = NODES.toReversed();
+        return [...stopEach(site, ids), ...startEach(site, ids, { config: { read: 1, write: 3 } })];
       },
     },
   },

@@ -353,4 +353,21 @@ const memberChanges: readonly Deployment[] = [
   },
 ];
 
-export const DEPLOYMENTS: readonly Deployment[] = [...founding, ...restarts, ...memberChanges];
+const quorumChange: Deployment = {
+  name: "all nodes catch up under a larger write quorum, and then get a smaller read quorum",
+  services: ["quorum-store"],
+  run: async (hosts) => {
+    for (const read of [2, 1]) {
+      await hosts.stop();
+      await hosts.start("abc", { config: { read, write: 3 } });
+      await sleep(3_000);
+    }
+  },
+};
+
+export const DEPLOYMENTS: readonly Deployment[] = [
+  ...founding,
+  ...restarts,
+  ...memberChanges,
+  quorumChange,
+];

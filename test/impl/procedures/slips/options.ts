@@ -79,4 +79,11 @@ export const optionSlips: readonly Slip[] = [
       { ...common, name: `a late founder starts with ${flags}`, founders: "ab" },
     ];
   }),
+  {
+    name: "a node goes straight to a smaller read quorum",
+    services: ["quorum-store"],
+    run: (hosts) => hosts.start("c", { config: { read: 1, write: 3 } }),
+    cause: /could miss a write/,
+    unaffected: "ab",
+  },
 ];
