@@ -1,4 +1,5 @@
 // Raft membership changes, on real nodes in this process with TCP and logs on disk.
+
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -8,6 +9,7 @@ import { natural } from "../../../../impl/kit/fields.ts";
 import { type StartedNode, start } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { formatAddress } from "../../../../impl/runtime/tcp/address.ts";
+import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const counter = raft(
@@ -101,18 +103,17 @@ test("no write is lost while members join, are replaced, leave and return with a
 
 test("an invalid membership change is refused and changes nothing", async () => {
   const { addresses, client } = await startCluster();
-  const refused = (why: string) => ({ type: "refused", why });
-  expect(await client["add-member"]({ id: "d", address: addresses.a })).toEqual(
-    refused(`a has the address ${addresses.a}; each node needs its own`),
+  expect(await awaitRefusal(client["add-member"]({ id: "d", address: addresses.a }))).toBe(
+    `a has the address ${addresses.a}; each node needs its own`,
   );
-  expect(await client["add-member"]({ id: "d", address: "here" })).toEqual(
-    refused('address: expected host:port, for example 127.0.0.1:7004 (got "here")'),
+  expect(await awaitRefusal(client["add-member"]({ id: "d", address: "here" }))).toBe(
+    'address: expected host:port, for example 127.0.0.1:7004 (got "here")',
   );
-  expect(await client["replace-member"]({ id: "x", by: "d", address: addresses.d })).toEqual(
-    refused("x is no member; those are a, b, c"),
-  );
-  expect(await client["transfer-leadership"]({ to: "x" })).toEqual(
-    refused("x is not a voting member; the voters are a, b, c"),
+  expect(
+    await awaitRefusal(client["replace-member"]({ id: "x", by: "d", address: addresses.d })),
+  ).toBe("x is no member; those are a, b, c");
+  expect(await awaitRefusal(client["transfer-leadership"]({ to: "x" }))).toBe(
+    "x is not a voting member; the voters are a, b, c",
   );
   expect(await client.members()).toMatchObject({
     members: ["a", "b", "c"].map((id) => ({ id, address: addresses[id] })),
