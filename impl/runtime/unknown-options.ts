@@ -51,3 +51,12 @@ const findSimilarName = (key: string, names: readonly string[]): string | undefi
   }
   return undefined;
 };
+
+/**
+ * Returns an option that is true, false or omitted. Text such as "false" from the environment, or a
+ * null from a file of settings, must not open a port or create a log.
+ */
+export const readBooleanOption = (name: string, value: unknown): boolean | undefined => {
+  if (value === undefined || typeof value === "boolean") return value;
+  throw new RangeError(`${name}: expected true or false, but got ${JSON.stringify(value)}`);
+};

@@ -107,6 +107,8 @@ export interface GateOptions extends ClusterIdentity {
   };
   /** Returns the voters of this node's cluster, which it names when it refuses a node as unknown. */
   listVoters?(): readonly NodeId[];
+  /** May stop this node in favor of the other one. It then returns a refusal in place of `refusal`. */
+  giveWay?(hello: NodeHello, refusal: Refusal | undefined): Refusal | undefined;
   /** Sees the hello of each node whose identity was checked, with the refusal if there is one. */
   checked?(hello: NodeHello, refusal: Refusal | undefined): void;
 }
@@ -167,7 +169,7 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
       return admission?.describe().members;
     },
     get met() {
-      return listMetPeers(incarnations);
+      return listMetPeers(incarnations, to);
     },
   });
   const hello = createHello(() => progress?.own());
@@ -194,6 +196,7 @@ export const createGate = (options: GateOptions, connections: Connections): Gate
       admission.consider(other);
       refusal = checkIdentity(other);
     }
+    refusal = options.giveWay?.(other, refusal) ?? refusal;
     options.checked?.(other, refusal);
     if (refusal) return addEvidence(refusal, other.node);
     admission?.accepted(other);

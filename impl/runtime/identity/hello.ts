@@ -85,9 +85,13 @@ export type MetPeer = readonly [node: NodeId, incarnation: string];
 const MAX_MET_PEERS = 8;
 const MAX_MET_NAME_BYTES = 64;
 
-/** Returns as many of the peers that a node has met as are sure to fit into a hello. */
-export const listMetPeers = (incarnations: ReadonlyMap<NodeId, string>): MetPeer[] =>
+/**
+ * Returns as many of the peers that a node has met as are sure to fit into a hello. The peer that it
+ * is meant for comes first, because that one must learn which disk is expected of it (founding.ts).
+ */
+export const listMetPeers = (incarnations: ReadonlyMap<NodeId, string>, to?: NodeId): MetPeer[] =>
   [...incarnations]
+    .sort(([first], [second]) => Number(second === to) - Number(first === to))
     .filter(([node]) => Buffer.byteLength(node) <= MAX_MET_NAME_BYTES)
     .slice(0, MAX_MET_PEERS);
 

@@ -44,8 +44,10 @@ export class OtherClusters {
   }
 
   noteUnreachable(peer: NodeId, refusal: Refusal | undefined): void {
+    // A member that was removed is called until the next heartbeat, and may refuse once more.
+    const wasMember = this.#own.isMember(peer) || this.#refusals.get(peer)?.wasMember === true;
     if (refusal?.isForeign || refusal?.code === "unknown-node")
-      this.#refusals.set(peer, { ...refusal, wasMember: this.#own.isMember(peer) });
+      this.#refusals.set(peer, { ...refusal, wasMember });
     // A peer that refused earlier may now just be down. A node with data forgets the refusal. An empty
     // one keeps it, or it would found a second cluster while the first one restarts.
     else if (!this.#own.isEmpty()) this.#refusals.delete(peer);

@@ -12,6 +12,8 @@ export class PeerRefusals {
   readonly #beatMs: number;
   /** Each peer's last refusal, with the times of the first and the last one of that code. */
   readonly #refusals = new Map<NodeId, Refusal & { firstAt: number; lastAt: number }>();
+  /** The last words of each peer that gave way (founding.ts). They stay while it is down. */
+  readonly #failures = new Map<NodeId, string>();
 
   constructor(beatMs: number) {
     this.#beatMs = beatMs;
@@ -19,8 +21,9 @@ export class PeerRefusals {
 
   /** Notes the outcome of a call to a peer. */
   record(peer: NodeId, refusal: Refusal | undefined): void {
+    if (refusal?.hasFailed) this.#failures.set(peer, refusal.why);
     if (refusal === undefined || refusal.code === "busy" || refusal.code === "late") {
-      this.forget(peer);
+      this.#refusals.delete(peer);
       return;
     }
     const earlier = this.#refusals.get(peer);
@@ -29,7 +32,9 @@ export class PeerRefusals {
     this.#refusals.set(peer, { ...refusal, firstAt, lastAt });
   }
 
+  /** Call this when a peer has accepted this node, or has left. */
   forget(peer: NodeId): void {
+    this.#failures.delete(peer);
     this.#refusals.delete(peer);
   }
 
@@ -40,6 +45,18 @@ export class PeerRefusals {
       return [peer, refusal === undefined ? status : { ...status, refusal }];
     });
     return Object.fromEntries(entries);
+  }
+
+  /**
+   * A member that this node has met has no reason to refuse it as unknown, unless one of them runs on
+   * the wrong folder or was removed. So one such peer is enough for an alarm.
+   */
+  findEmptyFolderAlarm(isFellowMember: (peer: NodeId) => boolean): string | undefined {
+    for (const [peer, { code, why }] of this.#refusals)
+      if (code === "unknown-node" && isFellowMember(peer))
+        return `${this.#formatAlarm(why)}. Unless this node was removed, ${peer} runs a second cluster on another folder: stop ${peer}, and check that its volume is mounted`;
+    for (const [peer, why] of this.#failures) if (isFellowMember(peer)) return why;
+    return undefined;
   }
 
   /** One peer that refuses may itself be wrong or lag, so the alarm needs more of them than accept. */

@@ -72,6 +72,8 @@ export interface NodeOptions<P extends Protocol> {
   between?(
     deliver: (from: NodeId, message: P["message"]) => void,
   ): (from: NodeId, message: P["message"]) => void;
+  /** Runs after the last step, while the folder is still locked, to write the last dotfiles. */
+  beforeClose?(hasFailed: boolean): Promise<void>;
   /** Receives every event, including each step of the core. It must not throw. */
   onEvent?(event: NodeEvent<P>): void;
 }
@@ -88,8 +90,8 @@ export interface RunningNode<P extends Protocol> {
    */
   request(command: P["command"], timeoutMs?: number, signal?: AbortSignal): Promise<P["result"]>;
   /**
-   * Present if the node began on an empty folder, and had yet to meet some peer when it started.
-   * Resolves once it has met them all, and serves.
+   * Present if the node began on an empty folder, and had to wait for its peers or for callers.
+   * Resolves once it serves.
    */
   readonly rollCall?: Promise<void> | undefined;
   /** Updates the address of a peer. */

@@ -40,6 +40,19 @@ export const backoffDelayMs = (
   return mean * (0.5 + random());
 };
 
+/**
+ * A broken link can recover at any moment without notice, and a long wait would keep a majority
+ * apart. A refusal is likely to persist, so only then does the delay grow further.
+ */
+const limitBackoff = (
+  [minMs, maxMs]: Limits["backoffMs"],
+  isRefused: boolean,
+): Limits["backoffMs"] => [minMs, isRefused ? maxMs : Math.min(maxMs, 2 * minMs)];
+
+/** Returns the longest that a dialer with one address pauses after a failed attempt. */
+export const getMaxRedialMs = (backoffMs: Limits["backoffMs"], isRefused: boolean): number =>
+  backoffDelayMs(Number.POSITIVE_INFINITY, limitBackoff(backoffMs, isRefused), () => 1);
+
 /** A failed attempt to connect. `refusal` is set if either side refused the other. */
 export interface DialFailure {
   readonly address: Address;
@@ -192,11 +205,8 @@ export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
   /** The delay grows only after every address has been tried. */
   const scheduleAttempt = (addresses: number, isRefused: boolean): void => {
     if (onStopped) return onStopped();
-    const [minMs, maxMs] = limits.backoffMs;
-    // A broken link can recover at any moment without notice, and a long wait would keep a majority
-    // apart. A refusal is likely to persist, so only then does the delay grow further.
-    const capMs = isRefused ? maxMs : Math.min(maxMs, 2 * minMs);
-    timer = setTimeout(attempt, backoffDelayMs(Math.ceil(failures / addresses), [minMs, capMs]));
+    const backoffMs = limitBackoff(limits.backoffMs, isRefused);
+    timer = setTimeout(attempt, backoffDelayMs(Math.ceil(failures / addresses), backoffMs));
   };
 
   const stop = (): Promise<void> =>

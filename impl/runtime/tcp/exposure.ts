@@ -1,6 +1,7 @@
 // Decides whether other machines can reach a listener.
 import { lookup } from "node:dns/promises";
 import { BlockList } from "node:net";
+import { readBooleanOption } from "../unknown-options.ts";
 import { type Address, formatAddress } from "./address.ts";
 
 const LOOPBACK = new BlockList();
@@ -24,12 +25,6 @@ export const resolveBinding = async ({ host, port }: Address): Promise<Binding> 
   return { address: { host: address, port }, isExposed };
 };
 
-/** Reads the option `insecure`. Text such as "false" from the environment must not open a port. */
-export const readInsecure = (insecure: unknown = false): boolean => {
-  if (typeof insecure === "boolean") return insecure;
-  throw new RangeError(`insecure: expected true or false, but got ${JSON.stringify(insecure)}`);
-};
-
 /** How a node's port is protected. */
 export interface NodeProtection {
   /** The node's TLS credentials. */
@@ -42,7 +37,7 @@ export const resolveNodeBinding = async (
   listen: Address,
   { security, insecure }: NodeProtection,
 ): Promise<Binding> => {
-  const isAllowed = readInsecure(insecure) || Boolean(security);
+  const isAllowed = readBooleanOption("insecure", insecure) || Boolean(security);
   const binding = await resolveBinding(listen);
   if (isAllowed || !binding.isExposed) return binding;
   throw new RangeError(

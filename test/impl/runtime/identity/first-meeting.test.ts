@@ -15,6 +15,12 @@ const growingToFive = {
   members: ["abc"],
   isSlip: true,
 };
+const emptiedFounder = {
+  first: { ...withList("abc", "a"), A: "A" },
+  members: ["a", "ab", "abc"],
+  emptied: "A",
+  isSlip: true,
+};
 
 const DEPLOYMENTS = {
   "three founders": { first: withList("abc"), members: ["abc"] },
@@ -35,6 +41,15 @@ const DEPLOYMENTS = {
   "a longer list and add-member": { ...growing, members: ["a", "ab"] },
   "a list of five": growingToFive,
   "a list of five while all answer": { ...growingToFive, allAnswer: true },
+  "an empty folder": emptiedFounder,
+  "an empty folder while all call": { ...emptiedFounder, allAnswer: true },
+  "two empty folders while all call": {
+    first: { ...withList("abc", "ab"), ...withList("AB") },
+    members: ["ab", "abc"],
+    emptied: "AB",
+    isSlip: true,
+    allAnswer: true,
+  },
 } satisfies Record<string, Deployment>;
 
 const CASES: [deployment: keyof typeof DEPLOYMENTS, rule: Rule, broken: string][] = [
@@ -53,6 +68,12 @@ const CASES: [deployment: keyof typeof DEPLOYMENTS, rule: Rule, broken: string][
   ["a longer list while all answer", "real", "nothing"],
   ["a longer list while all answer", "none", "noSecondCluster"],
   ["a list of five while all answer", "real", "nothing"],
+  ["an empty folder", "real", "nothing"],
+  ["an empty folder while all call", "real", "nothing"],
+  ["an empty folder while all call", "hasty", "noSecondCluster"],
+  ["an empty folder while all call", "none", "noSecondCluster"],
+  ["two empty folders while all call", "real", "nothing"],
+  ["two empty folders while all call", "hasty", "noSecondCluster"],
   // The rule's limit: nodes that met while one was empty trust each other from then on.
   ["a longer list and add-member", "real", "neverMixed"],
   ["a list of five", "real", "neverMixed"],

@@ -1,18 +1,21 @@
 /**
  * Which Raft nodes accept each other, while a cluster is founded and its members change. Nodes that
- * know no disk in common are judged by the runtime's own `checkFirstMeeting`.
+ * know no disk in common are judged by the runtime's own `checkFirstMeeting`, and its
+ * `expectsOtherDisk` decides whether a new log gives way to a caller.
  *
  * A letter is a disk, and C is a new disk with the name of c. Any step may wait forever, which
  * covers partitions and every order of starts.
  *
  * Simplified: There are no terms, so a node may lead more freely than in Raft. Restores, twins,
- *             fixed members, crashes between writes and the lineage's limit are left out.
+ *             fixed members, crashes between writes and the lineage's limit are left out. A caller
+ *             expects every disk that it knows, although a real one names only those that it has met.
  */
 import {
   checkAddition,
   checkFirstMeeting,
   haveDisjointMajorities,
 } from "../../../../impl/runtime/identity/first-meeting.ts";
+import { expectsOtherDisk } from "../../../../impl/runtime/identity/founding.ts";
 import type { NodeHello } from "../../../../impl/runtime/identity/hello.ts";
 import { boolean, mapOf, oneOf, range, record, spec } from "../../../../specs/language/index.ts";
 
@@ -25,15 +28,18 @@ export interface Deployment {
   readonly peers?: Readonly<Record<string, string>>;
   /** The operator has made a mistake, so nodes may be refused. */
   readonly isSlip?: boolean;
-  /** Each node hears from all its peers before it takes a step. */
+  /** The empty folders on which founders restart, once all members have caught up. */
+  readonly emptied?: string;
+  /** Each node hears from all its peers before it takes a step, and from all callers that it waits for. */
   readonly allAnswer?: boolean;
 }
 
 /**
  * With "none", strangers always meet and nobody waits. "strict" believes that any two logs of
  * strangers began separately, that `peers` never counts, and that any refusal means another cluster.
+ * With "hasty", a new log gives way to a caller, but does not wait for one.
  */
-export type Rule = "real" | "none" | "strict";
+export type Rule = "real" | "none" | "strict" | "hasty";
 
 interface Node {
   /** The disks that it knows, as bits. */
@@ -42,7 +48,7 @@ interface Node {
   cluster: number;
   /** The number of changes of members in its log. */
   changes: number;
-  /** A peer has told it of another cluster, so it founds none. */
+  /** A peer or a caller has told it of another cluster, so it founds none. */
   isWaiting: boolean;
 }
 type Nodes = Readonly<Record<string, Readonly<Node>>>;
@@ -95,11 +101,31 @@ const tabulateMeetings = (deployment: Deployment): Record<string, boolean> => {
   return table;
 };
 
+/** Asks the runtime about all pairs of disks. "Aa" says whether a new A gives way to a caller that knows a. */
+const tabulateCalls = (deployment: Deployment): Record<string, boolean> => {
+  const table: Record<string, boolean> = {};
+  for (const disk of Object.keys(deployment.first))
+    for (const known of Object.keys(deployment.first)) {
+      const own = createHello(deployment, disk, 0);
+      const met = [[known.toLowerCase(), known] as const];
+      table[disk + known] = expectsOtherDisk({ ...own, node: "caller", to: own.node, met }, own);
+    }
+  return table;
+};
+
 export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly rule: Rule }) => {
-  const { first, members, peers = {}, isSlip = false, allAnswer = false } = deployment;
+  const {
+    first,
+    members,
+    peers = {},
+    emptied = "",
+    isSlip = false,
+    allAnswer = false,
+  } = deployment;
   const disks = Object.keys(first);
   const Disk = oneOf(...(disks as [string]));
   const acceptsStranger = tabulateMeetings(deployment);
+  const givesWay = tabulateCalls(deployment);
   const majorities = members.map(listMajorities);
 
   const toBit = (disk: string) => 1 << disks.indexOf(disk);
@@ -109,15 +135,20 @@ export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly ru
   const knowSameDisk = (nodes: Nodes, x: string, y: string) =>
     (nodes[x].knows & nodes[y].knows) > 0;
   const countChanges = (nodes: Nodes) => Math.max(...disks.map((x) => nodes[x].changes));
+  const haveAllCaughtUp = (nodes: Nodes) =>
+    [...members[members.length - 1]].every(
+      (x) => nodes[x].cluster === 1 && nodes[x].changes === members.length - 1,
+    );
+  const hasStarted = (nodes: Nodes, x: string) => !emptied.includes(x) || haveAllCaughtUp(nodes);
 
   const accepts = (nodes: Nodes, x: string, y: string, by: Rule) => {
-    if (hasName(x, y)) return false;
+    if (hasName(x, y) || !hasStarted(nodes, x)) return false;
     const list = listOf(nodes, x);
     const isKnown = knowSameDisk(nodes, x, y);
     const isGuest = isKnown && nodes[y].changes > nodes[x].changes && listOf(nodes, y).includes(y);
     if (isGuest) return true;
-    const expectsOtherDisk = [...list].some((z) => z !== y && hasName(z, y) && knows(nodes, x, z));
-    if (expectsOtherDisk || !hasName(list + (peers[x] ?? ""), y)) return false;
+    const knowsNamesake = [...list].some((z) => z !== y && hasName(z, y) && knows(nodes, x, z));
+    if (knowsNamesake || !hasName(list + (peers[x] ?? ""), y)) return false;
     if (isKnown || by === "none") return true;
     if (by === "strict")
       return hasName(list, y) && (nodes[x].cluster === 0 || nodes[y].cluster === 0);
@@ -144,8 +175,23 @@ export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly ru
       if (!hasName(first[x], y) || !list.includes(y) || hasName(list, x)) return false;
       return rule === "strict" || haveDisjointMajorities([...list.toLowerCase()], [...first[x]]);
     });
+  /** Whether a running node calls the emptied founder x, and expects another disk there. */
+  const hasCaller = (nodes: Nodes, x: string) =>
+    rule !== "none" &&
+    emptied.includes(x) &&
+    disks.some(
+      (y) =>
+        !hasName(x + emptied, y) &&
+        hasName(listOf(nodes, y), x) &&
+        disks.some((z) => knows(nodes, y, z) && givesWay[x + z]),
+    );
+  const wouldHaveHeard = (nodes: Nodes, x: string) =>
+    allAnswer && (hasRival(nodes, x) || (rule !== "hasty" && hasCaller(nodes, x)));
   const mayFound = (nodes: Nodes, x: string) =>
-    nodes[x].cluster === 0 && !nodes[x].isWaiting && !(allAnswer && hasRival(nodes, x));
+    hasStarted(nodes, x) &&
+    nodes[x].cluster === 0 &&
+    !nodes[x].isWaiting &&
+    !wouldHaveHeard(nodes, x);
   /** A waiting node listens only to a log with a change of members. */
   const listensTo = (nodes: Nodes, x: string, y: string) =>
     nodes[x].cluster > 0 || nodes[y].changes > 0 || mayFound(nodes, x);
@@ -203,7 +249,10 @@ export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly ru
 
       hearOfRival: {
         params: { x: Disk },
-        guard: ({ nodes }, { x }) => nodes[x].cluster === 0 && hasRival(nodes, x),
+        guard: ({ nodes }, { x }) =>
+          hasStarted(nodes, x) &&
+          nodes[x].cluster === 0 &&
+          (hasRival(nodes, x) || hasCaller(nodes, x)),
         effect: ({ nodes }, { x }) => {
           nodes[x].isWaiting = true;
         },
@@ -272,10 +321,7 @@ export const firstMeeting = ({ rule, ...deployment }: Deployment & { readonly ru
     },
 
     witnesses: {
-      allCaughtUp: ({ nodes }) =>
-        [...members[members.length - 1]].every(
-          (x) => nodes[x].cluster === 1 && nodes[x].changes === members.length - 1,
-        ),
+      allCaughtUp: ({ nodes }) => haveAllCaughtUp(nodes),
     },
   });
 };

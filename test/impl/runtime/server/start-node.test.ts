@@ -182,7 +182,9 @@ describe("disk faults", () => {
     });
     await a.node.stop();
     const restarted = await startAdder("a", join(data, "a"));
-    const rewiped = await startAdder("b", join(data, "b"));
+    await expect(startAdder("b", join(data, "b"))).rejects.toThrow("stays refused");
+    rmSync(join(data, "b"), { recursive: true });
+    const rewiped = await startAdder("b", join(data, "b"), { initialise: true });
     rewiped.node.moved("a", restarted.node.address);
     expect(await rewiped.node.ended).toMatchObject({
       message: expect.stringContaining("its disk was wiped or replaced"),

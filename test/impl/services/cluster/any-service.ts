@@ -13,7 +13,10 @@ import { sleep } from "./virtual-clock.ts";
 /** Everything that `quorate run` can run. */
 export const SERVICES = [...Object.keys(kitProtocols), "quorum-store", "two-phase-commit"];
 
-type Flags = Pick<CommonStartOptions, "replace" | "log"> & { readonly config?: object };
+type Flags = Pick<
+  CommonStartOptions,
+  "replace" | "join" | "initialise" | "peers" | "cluster" | "log"
+> & { readonly config?: object };
 type Placement = Required<Pick<CommonStartOptions, "id" | "peers" | "data" | "log">> & Flags;
 type Start = (options: Placement) => Promise<unknown>;
 
