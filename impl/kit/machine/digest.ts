@@ -36,7 +36,28 @@ export const startDigest = (
     isExact: true,
     maxValues: MAX_UNCHUNKED_VALUES.value,
   });
-  return isComplete ? { work: hashTokens([tokenize(plain, [])]), aliases } : undefined;
+  return isComplete ? { work: hashTokens([tokenize<string[]>(plain, [])]), aliases } : undefined;
+};
+
+/**
+ * Returns the hash that `startDigest` gives for a state without `chunks`, however large the state is.
+ * It takes one step, and copies nothing.
+ * @throws UnsavableStateError
+ */
+export const hashWholeState = (machine: AnyStateMachine, state: unknown): string => {
+  const plain = toPlainState(state);
+  inspectJson(machine, plain, {});
+  const hash = createHash("sha256");
+  let slice = "";
+  tokenize<TokenSink>(plain, {
+    push: (token, text = "") => {
+      slice += token + text;
+      if (slice.length < SLICE_LENGTH.value) return;
+      hash.update(slice);
+      slice = "";
+    },
+  });
+  return hash.update(slice).digest("hex").slice(0, HASH_LENGTH);
 };
 
 /** Hashes a sequence of results, for a state that is too large to be hashed itself. */
@@ -44,7 +65,7 @@ export class ResultHash {
   readonly #hash = createHash("sha256");
 
   add(result: unknown): void {
-    this.#hash.update(tokenize(result, []).join(""));
+    this.#hash.update(tokenize<string[]>(result, []).join(""));
   }
 
   finish(): string {
@@ -55,12 +76,16 @@ export class ResultHash {
 function* tokenizeChunks(machine: AnyStateMachine, chunks: Iterable<unknown>): Iterable<string[]> {
   for (const chunk of chunks) {
     inspectJson(machine, chunk, { root: "chunk" });
-    yield tokenize(chunk, []);
+    yield tokenize<string[]>(chunk, []);
   }
 }
 
+interface TokenSink {
+  push(...tokens: string[]): void;
+}
+
 /** Appends strings whose concatenation identifies the value. Its own strings are not copied. */
-const tokenize = (value: unknown, tokens: string[]): string[] => {
+const tokenize = <Sink extends TokenSink>(value: unknown, tokens: Sink): Sink => {
   if (typeof value === "string") tokens.push(`"${value.length}:`, value);
   else if (typeof value !== "object" || value === null) tokens.push(`${value},`);
   else if (Array.isArray(value)) {

@@ -3,6 +3,7 @@
 // The leader names a log index: the current one if the log is idle, or else one that is about to be
 // reached. Each node captures its state there, hashes it in the background, and tells the others.
 // If the state is too large to capture, nodes hash the results of each block of entries instead.
+// A node also stores its latest digest, to compare its own replay with it (replay-check.ts).
 import { z } from "zod";
 import type { NodeId } from "../../runtime/core.ts";
 import { defineLimit } from "../../runtime/limit.ts";
@@ -13,6 +14,7 @@ import { MAX_UNCHUNKED_VALUES, ResultHash, startDigest } from "../machine/digest
 import type { ReplicaObserver } from "../machine/replica.ts";
 import { getActiveMachine } from "../machine/versions.ts";
 import type { ReplicaView } from "../protocol.ts";
+import type { DigestSaver, ReplayCheck } from "./replay-check.ts";
 
 /** Hashes are comparable if both `index` and `scope` are equal. */
 export const digestField = z.object({ index: natural, scope: z.string(), hash: z.string() });
@@ -27,6 +29,7 @@ type Reporter = Pick<ReplicaObserver, "reportUnsavable" | "warnOnce">;
 
 interface Job extends Omit<Digest, "hash"> {
   readonly work: Iterator<void, string>;
+  readonly save: DigestSaver | undefined;
   costMs: number;
 }
 
@@ -35,6 +38,7 @@ export class Comparison {
   readonly #self: NodeId;
   readonly #reporter: Reporter;
   readonly #clock: Clock;
+  readonly #replay: ReplayCheck | undefined;
   /** The latest digests of each node, including this one, oldest first. */
   readonly #digests = new Map<NodeId, Digest[]>();
   /** The state has not changed since this index. */
@@ -44,8 +48,8 @@ export class Comparison {
   #job: Job | undefined;
   #capturedPosition: string | undefined;
   #isTooLarge = false;
-  /** The results of the block that ends at `end`, if this node has seen all of them. */
-  #block: { readonly end: number; readonly hash: ResultHash } | undefined;
+  /** The results of the block from `first` to `end`, if this node has seen all of them. */
+  #block: { readonly first: number; readonly end: number; readonly hash: ResultHash } | undefined;
   /** The index at which the leader wants a digest. */
   wanted: number | undefined;
   /** For each peer whose latest comparable digest differs from this node's, its index. */
@@ -53,7 +57,14 @@ export class Comparison {
   /** Set for good once this node's state is known to be the wrong one. */
   divergedAt: number | undefined;
 
-  constructor(view: ReplicaView, self: NodeId, reporter: Reporter, clock: Clock) {
+  constructor(
+    view: ReplicaView,
+    self: NodeId,
+    reporter: Reporter,
+    clock: Clock,
+    replay?: ReplayCheck,
+  ) {
+    this.#replay = replay;
     this.#clock = clock;
     this.#view = view;
     this.#self = self;
@@ -84,16 +95,18 @@ export class Comparison {
     if (this.#block?.end === end) return;
     this.#finishBlock();
     if (this.#changedAt <= end - ENTRIES_PER_BLOCK.value)
-      this.#block = { end, hash: new ResultHash() };
+      this.#block = { first: index, end, hash: new ResultHash() };
   }
 
   #finishBlock(): void {
     if (this.#block === undefined) return;
-    const { end: index, hash } = this.#block;
+    const { first, end: index, hash: results } = this.#block;
     const epoch = this.#view.epochAt?.(index) ?? 0;
     this.#block = undefined;
-    if (epoch >= 0)
-      this.record(this.#self, { index, scope: `${epoch} results`, hash: hash.finish() });
+    if (epoch < 0) return;
+    const hash = results.finish();
+    this.record(this.#self, { index, scope: `${epoch} results`, hash });
+    this.#replay?.prepareSave("results", first)?.(hash);
   }
 
   /** A snapshot has replaced the state, which has no known index until the step is over. */
@@ -134,8 +147,10 @@ export class Comparison {
       if (started === undefined) return this.#giveUp();
       const { work, aliases } = started;
       if (aliases.length > 0) this.#reporter.warnOnce("alias", describeAlias(active, aliases[0]));
-      const scope = `${epoch} ${active.version ?? 1} ${active.chunks ? "chunks" : "whole"}`;
-      this.#job = { index, scope, work, costMs: this.#clock.monotonicMs() - startedAt };
+      const form = active.chunks ? "chunks" : "whole";
+      const scope = `${epoch} ${active.version ?? 1} ${form}`;
+      const save = this.#replay?.prepareSave(form);
+      this.#job = { index, scope, work, save, costMs: this.#clock.monotonicMs() - startedAt };
     });
   }
 
@@ -164,6 +179,7 @@ export class Comparison {
     this.#job = undefined;
     this.#reporter.reportUnsavable(undefined);
     this.record(this.#self, { index: job.index, scope: job.scope, hash });
+    job.save?.(hash);
     return true;
   }
 

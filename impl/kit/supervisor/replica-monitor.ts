@@ -1,5 +1,5 @@
-// Follows one replica of a running node: feeds its comparison, collects applied commands for the
-// `onApplied` hook, bounds what it retains, and describes its alarms.
+// Follows one replica of a running node: feeds its comparison and the check of its replay, collects
+// applied commands for the `onApplied` hook, bounds what it retains, and describes its alarms.
 
 import type { NodeId } from "../../runtime/core.ts";
 import { mayDropLateRequests } from "../../runtime/session.ts";
@@ -17,6 +17,7 @@ import type { Tagged } from "../schema.ts";
 import { type AnyStateMachine, listVersions } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
 import { Comparison } from "./comparison.ts";
+import { type DigestSlot, ReplayCheck } from "./replay-check.ts";
 import { type SessionCounts, SessionLimit } from "./session-limit.ts";
 import { isSupervisorSession, SessionOrder } from "./session-order.ts";
 
@@ -39,6 +40,8 @@ export class ReplicaMonitor implements ReplicaObserver {
   readonly machine: AnyStateMachine;
   readonly environment: NodeEnvironment;
   readonly comparison: Comparison;
+  /** Undefined if the node stores no digests. */
+  readonly replay: ReplayCheck | undefined;
   readonly #warn: (text: string) => void;
   readonly #warnedTopics = new Set<string>();
   /** Undefined if nobody wants them. */
@@ -75,6 +78,7 @@ export class ReplicaMonitor implements ReplicaObserver {
     replicaCount: number,
     environment: NodeEnvironment,
     sessionLimit: SessionLimit = new SessionLimit({}, replicaCount, environment.retention),
+    digestSlot?: DigestSlot,
   ) {
     this.environment = environment;
     this.#sessionLimit = sessionLimit;
@@ -82,7 +86,8 @@ export class ReplicaMonitor implements ReplicaObserver {
     this.#commandBudget = new CommandBudget(this.#share * this.environment.retention.commands);
     this.view = view;
     this.machine = view.machine;
-    this.comparison = new Comparison(view, self, this, environment.clock);
+    this.replay = digestSlot && new ReplayCheck(view, digestSlot);
+    this.comparison = new Comparison(view, self, this, environment.clock, this.replay);
     this.#applied = collectsCommands ? [] : undefined;
     this.#warn = warn;
     observeReplica(view.state, this);
@@ -91,6 +96,7 @@ export class ReplicaMonitor implements ReplicaObserver {
   beforeCommand(command: Tagged): void {
     const entry = this.view.index();
     this.comparison.beforeChange(entry);
+    this.replay?.beforeChange(entry);
     this.#offset = entry === this.#entry ? this.#offset + 1 : 0;
     this.#entry = entry;
     if (this.#applied !== undefined) this.#command = deepCopy(command);
@@ -98,6 +104,7 @@ export class ReplicaMonitor implements ReplicaObserver {
 
   afterCommand(result: Tagged): void {
     this.comparison.afterChange(result);
+    this.replay?.afterChange(result);
     this.#applied?.push({
       index: this.#entry * INDEXES_PER_ENTRY + this.#offset,
       command: this.#command as Tagged,
@@ -215,6 +222,7 @@ export class ReplicaMonitor implements ReplicaObserver {
     this.#sessionTimes = sessionTimes;
     this.#resultCountBound = Number.POSITIVE_INFINITY;
     this.comparison.restored();
+    this.replay?.restored();
     this.#entry = -1;
     // A log may begin with obsolete records, which were replayed on an incomplete state.
     if (this.#isReplaying) this.#applied &&= [];

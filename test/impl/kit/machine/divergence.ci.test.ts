@@ -3,10 +3,11 @@
 //
 // `createCluster` runs real nodes in this process. `testedLogs` names replication protocols such as
 // Raft, and `logOf` returns what a node printed. `run(id, machine)` starts or restarts a node.
+import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { trustBuiltInReads, trustReads } from "../../../../impl/kit/built-in-machines.ts";
 import { natural } from "../../../../impl/kit/fields.ts";
-import { startDigest } from "../../../../impl/kit/machine/digest.ts";
+import { hashWholeState, startDigest } from "../../../../impl/kit/machine/digest.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
 import { createCluster, eventually, testedLogs } from "./clusters.ts";
@@ -142,6 +143,15 @@ const hash = (state: unknown) => {
     if (next.done) return next.value;
   return undefined;
 };
+
+test("hashing a state in one step gives its digest", () => {
+  const long = fc.nat(3).map((count) => "é😀".repeat(15_000 * count));
+  fc.assert(
+    fc.property(fc.tuple(fc.jsonValue(), long, fc.jsonValue()), (state) => {
+      expect(hashWholeState(createBank(), state)).toBe(hash(state));
+    }),
+  );
+});
 
 test("a digest ignores what JSON ignores, and nothing else", () => {
   expect(hash({ a: 1, b: [0], c: undefined })).toBe(hash({ b: [-0], a: 1 }));
