@@ -15,8 +15,6 @@ export interface Stage {
   readonly build: string;
   /** The flags of each node. */
   readonly flags: Readonly<Record<string, readonly string[]>>;
-  /** The nodes must refuse to start with this text. One of them tries, and returns as it was. */
-  readonly refusal?: string;
 }
 
 export interface Drill {
@@ -26,7 +24,7 @@ export interface Drill {
   readonly stages: readonly Stage[];
   /** The certificate of the clients. */
   readonly tls?: TlsOptions;
-  /** The Redis port of node a, and the password that its client sends from the start. */
+  /** The Redis port of node a, and its password. */
   readonly redis?: { readonly host: string; readonly port: number; readonly password: string };
 }
 
@@ -93,12 +91,7 @@ const loops = Object.entries(writers).map(([prefix, write]) => keepWriting(prefi
 const restart = async (id: string, stage: Stage): Promise<void> => {
   nodes[id].child.kill("SIGKILL");
   await nodes[id].ended;
-  if (stage.refusal !== undefined) {
-    const attempt = spawnNode(id, stage);
-    assert.equal((await attempt.ended).status, 2);
-    assert.ok(attempt.stderr().includes(stage.refusal), attempt.stderr());
-  }
-  await start(id, stage.refusal === undefined ? stage : current);
+  await start(id, stage);
   for (const prefix of Object.keys(writers)) {
     const count = () => acknowledged.filter((key) => key.startsWith(prefix)).length;
     const goal = count() + WRITES_PER_RESTART;
@@ -111,8 +104,7 @@ const restart = async (id: string, stage: Stage): Promise<void> => {
 };
 
 for (const stage of stages.slice(1)) {
-  for (const id of stage.refusal === undefined ? ids : ids.slice(0, 1)) await restart(id, stage);
-  if (stage.refusal !== undefined) continue;
+  for (const id of ids) await restart(id, stage);
   current = stage;
   const status = spawnSync(process.execPath, [commandOf(stage), "status", "--at", at, ...tlsFlags]);
   assert.equal(status.status, 0, String(status.stderr));

@@ -1,5 +1,5 @@
 // Follows the steps of docs/how-to/upgrade.md from the previous release and back, while clients write.
-// Each drill first skips a step, and expects the node to say which.
+// Nodes keep their flags, however their ports are protected.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { createAuthority } from "../runtime/tcp/certificates.ts";
 import { buildRelease } from "./build-release.ts";
 import { spawnProcess } from "./processes.ts";
 import { NODES } from "./rolling-upgrade.ts";
-import type { Drill, Stage } from "./upgrade-drill.ts";
+import type { Drill } from "./upgrade-drill.ts";
 
 const CURRENT = join(builtCommand, "../../..");
 const RELEASED = join(buildRelease(), "dist");
@@ -39,11 +39,8 @@ describe.each(["raft", "multi-paxos", "quorum-store"] as const)("%s", (service) 
     writeFileSync(passwordFile, PASSWORD);
 
     /** Only node a has a Redis port. A busy machine must not cause elections. */
-    const createStage = (build: string, flagsOf: (id: string) => string[], hasPassword = true) => {
-      const redisFlags = [
-        `--redis=${host}:${redis.port}`,
-        ...(hasPassword ? [`--redis-password-file=${passwordFile}`] : []),
-      ];
+    const createStage = (build: string, flagsOf: (id: string) => string[]) => {
+      const redisFlags = [`--redis=${host}:${redis.port}`, `--redis-password-file=${passwordFile}`];
       const listFlags = (id: string) => [
         ...flagsOf(id),
         ...(service === "quorum-store" ? [] : ["--election=[2000,4000]"]),
@@ -52,7 +49,8 @@ describe.each(["raft", "multi-paxos", "quorum-store"] as const)("%s", (service) 
       return { build, flags: Object.fromEntries(NODES.map((id) => [id, listFlags(id)])) };
     };
 
-    const run = async (stages: Stage[], tls?: TlsOptions): Promise<void> => {
+    return async (flagsOf: (id: string) => string[], tls?: TlsOptions): Promise<void> => {
+      const stages = [RELEASED, CURRENT, RELEASED].map((build) => createStage(build, flagsOf));
       const drill: Drill = {
         service,
         folder,
@@ -73,51 +71,29 @@ describe.each(["raft", "multi-paxos", "quorum-store"] as const)("%s", (service) 
       await program.ended;
       expect(program.stdout(), program.stderr()).toMatch(/^kept \d+ writes/);
     };
-    return { createStage, run };
   };
 
-  test.runIf(hasNamespaces)(
-    "without certificates keeps every write, given --insecure",
-    async () => {
-      const { createStage, run } = await prepare(PRIVATE_HOST);
-      const released = createStage(RELEASED, () => [], false);
-      await run([
-        released,
-        { ...createStage(CURRENT, () => []), refusal: "pass --insecure" },
-        createStage(CURRENT, () => ["--insecure"]),
-        released,
-      ]);
-    },
-  );
+  test.runIf(hasNamespaces)("keeps every write without certificates", async () => {
+    const run = await prepare(PRIVATE_HOST);
+    await run(() => ["--insecure"]);
+  });
 
-  test("with certificates keeps every write, once each node has its own", async () => {
-    const { createStage, run } = await prepare("127.0.0.1");
+  test("keeps every write with certificates", async () => {
+    const run = await prepare("127.0.0.1");
     const authority = createAuthority();
-    const shared = toFlags(authority.issue("shared", { units: [] }));
     const own = Object.fromEntries(NODES.map((id) => [id, toFlags(authority.issue(id))]));
-    const reissued = createStage(RELEASED, (id) => own[id], false);
-    const withoutPassword = createStage(CURRENT, (id) => own[id], false);
-    const stages = [
-      createStage(RELEASED, () => shared, false),
-      { ...createStage(CURRENT, () => shared), refusal: "/CN=a/OU=quorate-node" },
-      reissued,
-      ...(hasRedis ? [{ ...withoutPassword, refusal: "--redis-password-file" }] : []),
-      createStage(CURRENT, (id) => own[id]),
-      reissued,
-    ];
-    await run(stages, authority.issue("app", { units: ["quorate-client"] }));
+    await run((id) => own[id], authority.issue("app", { units: ["quorate-client"] }));
   });
 
   test.runIf(service === "raft")(
-    "with certificates that have no role keeps every write, given the opt-out",
+    "keeps every write with certificates that have no role",
     async () => {
-      const { createStage, run } = await prepare("127.0.0.1");
+      const run = await prepare("127.0.0.1");
       const shared = createAuthority().issue("shared", { units: [] });
-      const stages = [
-        createStage(RELEASED, () => toFlags(shared), false),
-        createStage(CURRENT, () => [...toFlags(shared), "--no-tls-require-roles"]),
-      ];
-      await run(stages, { ...shared, requireRoles: false });
+      await run(() => [...toFlags(shared), "--no-tls-require-roles"], {
+        ...shared,
+        requireRoles: false,
+      });
     },
   );
 });

@@ -69,10 +69,6 @@ const openEndpoint = async (
   return { protocol, transport, isMessage };
 };
 
-/** Raft's `Commit` is in the schema of 0.12.0, but no node of that release sends it. */
-const isUnsentCommit = (message: Tagged): boolean =>
-  JSON.stringify(message).includes('{"type":"Commit","index":');
-
 /** The schema allows the coordinator's `identity`, but nodes send it only within `$versioned`. */
 const hasBareIdentity = (message: Tagged): boolean =>
   JSON.stringify(message).includes('{"type":"identity"');
@@ -85,9 +81,7 @@ const sendMessages = async (from: Version, to: Version, name: string) => {
     ...(listSamples(gossipMessage, "$gossip") as Tagged[]),
   ]
     // Not every protocol has a supervisor, and a node sends some messages only to itself.
-    .filter(
-      (message) => isMessage(message) && !isUnsentCommit(message) && !hasBareIdentity(message),
-    );
+    .filter((message) => isMessage(message) && !hasBareIdentity(message));
   const received: Tagged[] = [];
   let finish: (problem?: string) => void;
   const finished = new Promise<string | undefined>((resolve) => (finish = resolve));
