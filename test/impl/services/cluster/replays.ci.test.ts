@@ -22,6 +22,11 @@ interface BankOptions {
   readonly hasChunks?: boolean;
 }
 
+const chunks = {
+  save: ({ total, tips }: Untyped): Untyped[] => [{ total, tips }],
+  load: (state: Untyped, chunk: Untyped): void => void Object.assign(state, chunk),
+};
+
 const createBank = ({ fee = 0, tip = 0, padding = 0, hasChunks }: BankOptions = {}): Untyped =>
   replicated({
     name: "bank",
@@ -30,18 +35,13 @@ const createBank = ({ fee = 0, tip = 0, padding = 0, hasChunks }: BankOptions = 
     reads: ["total"],
     initial: () => ({ total: 0, tips: 0, padding: Array<number>(padding).fill(0) }),
     apply: {
-      deposit: (state, { by }) => {
+      deposit: (state: Untyped, { by }) => {
         state.tips += tip;
         return { type: "total", total: (state.total += by - fee) };
       },
-      total: ({ total }) => ({ type: "total", total }),
+      total: ({ total }: Untyped) => ({ type: "total", total }),
     },
-    ...(hasChunks && {
-      chunks: {
-        save: ({ total, tips }) => [{ total, tips }],
-        load: (state, chunk) => void Object.assign(state, chunk),
-      },
-    }),
+    ...(hasChunks && { chunks }),
   });
 
 const [bank, withFee] = [createBank(), createBank({ fee: 1 })];
