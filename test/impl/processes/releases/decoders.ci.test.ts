@@ -4,6 +4,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { withoutClock } from "../../../../impl/kit/clock.ts";
 import { findFeed } from "../../../../impl/kit/feed.ts";
+import { throwIfRefused } from "../../../../impl/kit/refusals.ts";
 import {
   type FieldTypes,
   type Tagged,
@@ -138,16 +139,20 @@ const sendResults = async (from: Version, to: Version, name: string) => {
     )
     .filter(isForEveryRelease(name));
   const { connect } = await loadRelease(to);
-  const client = connect(await loadProtocol(to, name), {
-    at: [transport.address],
-    timeoutMs: 120_000,
-  });
+  const receiver = await loadProtocol(to, name);
+  const client = connect(receiver, { at: [transport.address], timeoutMs: 120_000 });
   onTestFinished(client.close);
   const [command] = listVariantSamples(commands, name).filter(
     ({ type }) => !findFeed(commands[type]),
   );
   const call = client.commands[command.type] as (fields: object) => Promise<unknown>;
-  return { sent, received: await Promise.all(sent.map(() => call(command).catch(String))) };
+  // A client of the current code turns a refusal into an error, which has the decoded reason.
+  const toExpected = async (result: Tagged): Promise<unknown> =>
+    to === "the current code" ? throwIfRefused(receiver.schema.results, result) : result;
+  return {
+    expected: await Promise.all(sent.map((result) => toExpected(result).catch(String))),
+    received: await Promise.all(sent.map(() => call(command).catch(String))),
+  };
 };
 
 // The transport has no schemas. These types make a new field fail the type check until it is here.
@@ -209,7 +214,7 @@ describe.each(directions)("from %s to %s", (from, to) => {
     expect(messages.received).toEqual(messages.sent);
     expect(await listRejectedCommands(from, to, name)).toEqual([]);
     const results = await sendResults(from, to, name);
-    expect(results.received).toEqual(results.sent);
+    expect(results.received).toEqual(results.expected);
   });
 
   test("a hello with all fields is accepted", async () => {

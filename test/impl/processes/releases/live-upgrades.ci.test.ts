@@ -104,8 +104,9 @@ test("tokens rise through every node of a mixed lock service, whichever release 
   let token = 0;
   for (const leader of ["a", "b"]) {
     await until(`${leader} leads`, async () => {
-      const result = await nodes[leader]["transfer-leadership"]({ to: leader });
-      return result.type === "leader";
+      // The transfer is refused until the leader has heard from the restarted node.
+      const result = await nodes[leader]["transfer-leadership"]({ to: leader }).catch(() => null);
+      return result?.type === "leader";
     });
     for (const id of NODES) {
       const granted = await nodes[id].acquire({ name: `${leader}${id}` });
