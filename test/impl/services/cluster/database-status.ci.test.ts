@@ -10,6 +10,8 @@ test("a database's status shows how far a node lags, until it has caught up", ()
     const startNode = (id: string) =>
       startDatabase({ id, peers, data: join(folder, id), initialise: true });
     const a = await startNode("a");
+    // A new node first waits for callers.
+    await sleep(4_000);
     expect((await a.status()).also).toEqual({ groups: 4, leaderless: 4, committed: 0 });
 
     const b = await startNode("b");
