@@ -84,16 +84,16 @@ class HurryFinder {
 
   /** Lists the states in which an outage has ended. One that no recovery ends is undone by hand. */
   #listRepairs(state: PlainState): PlainState[] {
-    const recovered = this.#listSteps(state, this.#recoveries).flatMap(
-      (step) => this.#apply(state, step) ?? [],
-    );
+    const recovered = this.#listSteps(state, this.#recoveries)
+      .map((step) => this.#apply(state, step))
+      .filter((after) => after !== undefined);
     if (recovered.length > 0) return recovered;
     this.#damages ??= listDamages(this.#model);
     return (
       this.#damages
         .filter((changes) => changes.every(({ leaf, key }) => getLeafKey(leaf, state) === key))
         .map((changes) =>
-          changes.reduce<PlainState>(
+          changes.reduce(
             (edited, { leaf, intact }) => editLeaf(this.#model, edited, leaf, () => intact),
             state,
           ),
