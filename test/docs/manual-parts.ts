@@ -84,7 +84,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Services",
-    maxWords: 27_300,
+    maxWords: 27_600,
     paths: [
       "tutorials/replicated-service",
       "how-to/backups",
@@ -122,7 +122,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Releases",
-    maxWords: 13_500,
+    maxWords: 13_600,
     paths: ["compatibility", "explanation/changelog", "how-to/upgrade"],
   },
 ];

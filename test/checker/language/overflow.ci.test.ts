@@ -43,7 +43,8 @@ interface Case {
 }
 
 const networkCase = (create: typeof unordered | typeof ordered): Case => ({
-  type: (room) => create({ between: Node, messages: { Ping: {} }, atMost: 2 + room }),
+  type: (room) =>
+    create({ between: Node, messages: { Ping: {} }, atMost: 2 + room, whenFull: "error" }),
   init: [],
   grow: (s, n) => s.x.send({ type: "Ping", from: n, to: n }),
   within: (s) => s.x.size <= 2,

@@ -108,6 +108,12 @@ const isForEveryRelease =
   ({ type }: Tagged): boolean =>
     name !== "commit-coordinator" || type !== "identity";
 
+/**
+ * A node sends `more` only with a page that it has cut at its limit in bytes. 0.13.0 gave no answer to
+ * such a list, and its client fails on this one too, instead of taking the page for the last.
+ */
+const isCutPage = (result: Tagged): boolean => result.type === "keys" && "more" in result;
+
 const listRejectedCommands = async (from: Version, to: Version, name: string) => {
   const { schema, checks } = await loadProtocol(to, name);
   const parse = (await loadRelease(to)).createCommandParser(schema.commands);
@@ -137,7 +143,8 @@ const sendResults = async (from: Version, to: Version, name: string) => {
     .flatMap((variants) =>
       Object.keys(variants).length === 0 ? [] : listVariantSamples(variants, name),
     )
-    .filter(isForEveryRelease(name));
+    .filter(isForEveryRelease(name))
+    .filter((result) => to === "the current code" || !isCutPage(result));
   const { connect } = await loadRelease(to);
   const receiver = await loadProtocol(to, name);
   const client = connect(receiver, { at: [transport.address], timeoutMs: 120_000 });
