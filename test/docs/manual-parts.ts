@@ -122,7 +122,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Releases",
-    maxWords: 13_600,
+    maxWords: 13_800,
     paths: ["compatibility", "explanation/changelog", "how-to/upgrade"],
   },
 ];

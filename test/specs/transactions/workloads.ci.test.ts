@@ -140,7 +140,9 @@ for (const { name, kind, create, properties, larger = [] } of CLAIMS)
         const result = await checkQuickly(create(toWorkload(selectWorkloads(kind, selection))), {
           properties,
         });
-        expect(result.verdict, resultText(result)).toBe("verified");
+        // A generated workload may have no deadlock, and then nothing tests a property about one.
+        const isVacuous = result.strength?.premisesNeverHeld.includes("deadlocksEnd");
+        expect(result.verdict, resultText(result)).toBe(isVacuous ? "unwitnessed" : "verified");
       });
   });
 
