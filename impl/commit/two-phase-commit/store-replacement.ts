@@ -18,7 +18,7 @@ import {
 import { startParticipant } from "./participant.ts";
 import { storeCheckpoint } from "./records.ts";
 import type { CommitRecord, Message } from "./schema.ts";
-import { type TransactionId, toKey } from "./transaction-id.ts";
+import { isBefore, type TransactionId, toKey } from "./transaction-id.ts";
 
 /** Creates a replacement store's first record. `held` lists its prepared transactions. */
 export const createStoreReplacementRecord = (
@@ -67,7 +67,10 @@ export const onNextId = (
     return;
   raiseFence(node, term);
   const { joining, ...known } = storeCheckpoint(node.state);
-  node.append({ ...known, low: next });
+  // Work with an id that the coordinator has not issued belongs to another deployment. If the store
+  // kept it, it would vote yes for its own transaction of that id without preparing anything.
+  const transactions = known.transactions.filter((held) => isBefore(held.tx, next));
+  node.append({ ...known, transactions, low: next });
   cancelTimer(node, tx);
   startParticipant(node);
 };

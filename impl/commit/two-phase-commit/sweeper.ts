@@ -12,6 +12,8 @@ const ASK_OTHER_STORES = "commit it if the transaction's other stores did";
 
 const DOUBTS: Readonly<Record<Doubt, string>> = {
   replaced: `is unknown, because the store was replaced since. In the resource manager, ${ASK_OTHER_STORES}`,
+  maybeForeign:
+    "is unknown, because the store was replaced since. This cluster has not committed it, but it may be the work of another deployment with the same names. In the resource manager, leave it to that deployment if there is one",
   forgotten: `is so old that the store has forgotten it, but its work is still prepared. In the resource manager, ${ASK_OTHER_STORES}`,
   maybeDuplicate:
     "was a commit, but its work is prepared again. Either the commit was lost, or a prepare from before the store's start took effect late. In the resource manager, commit it if its work is missing",

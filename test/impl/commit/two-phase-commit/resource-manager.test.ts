@@ -278,8 +278,8 @@ test("a store that restarts in doubt passes the decision on to its resource mana
   expect(shop.sold).toEqual(sold);
 });
 
-test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
-  const { shop, store, start, buy, nameOf } = await startCluster({ inDoubtMs: 200 });
+test("a replacement store leaves uncommitted work alone, and refuses to start with work of unknown outcome", async () => {
+  const { shop, store, start, buy, alarms, nameOf } = await startCluster({ inDoubtMs: 200 });
 
   // Transactions 1.1 and 1.2 abort for lack of funds.
   await buy("sofa", 900);
@@ -290,8 +290,10 @@ test("a replacement store aborts uncommitted work, and refuses to start with wor
   shop.reserved.clear();
   shop.reserved.set(nameOf("1.1"), "sofa");
   const replacement = await start("shop", shop, { data: "empty", replace: true });
-  await until("it is aborted", () => shop.reserved.size === 0);
-  expect(shop.sold).toEqual([]);
+  const alarm = `${nameOf("1.1")} is unknown, because the store was replaced since. This cluster has not committed it`;
+  await until("it raises an alarm", () => alarms.some((text) => text.includes(alarm)));
+  expect([shop.sold, shop.recover()]).toEqual([[], [nameOf("1.1")]]);
+  shop.abort(nameOf("1.1"));
   await replacement.close();
 
   // 1.2 turns up only after the replacement, so the store has never asked for its outcome.

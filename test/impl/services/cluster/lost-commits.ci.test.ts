@@ -85,9 +85,9 @@ describe("two-phase-commit", () => {
       }),
   );
 
-  test.each(cases.filter(({ replaced }) => replaced.length < 2))(
+  test.each(cases.filter(({ replaced }) => replaced.length === 0))(
     "work that was prepared too late is aborted after $title, with a checkpoint every $log records",
-    ({ restarted, replaced, log }) =>
+    ({ restarted, log }) =>
       withCluster("raft", async (cluster) => {
         const database = createFallibleDatabase();
         const { start, order, listAlarms } = await startShop(cluster, database, { log });
@@ -95,9 +95,35 @@ describe("two-phase-commit", () => {
         await cluster.stop("shop");
         database.prepareLate("unicorn");
         for (const id of restarted) await start(id);
-        for (const id of replaced) await start(id, true);
         await sleep(WAIT_MS);
         expect([database.listPrepared(), await listAlarms()]).toEqual([[], []]);
+        expect(database.done).toEqual(["lamp", "pen", "desk"]);
+      }),
+  );
+
+  test.each([
+    { fate: "has committed", key: "1.1" },
+    { fate: "has aborted", key: "1.2" },
+    { fate: "begins next", key: "1.4" },
+    { fate: "has not reached", key: "2.1" },
+  ])(
+    "a replacement leaves another deployment's work alone, if its own coordinator $fate that id",
+    ({ key }) =>
+      withCluster("raft", async (cluster) => {
+        const database = createFallibleDatabase();
+        const { start, order, listAlarms } = await startShop(cluster, database);
+        for (const item of ["lamp", "unicorn", "pen"]) await order(item);
+        // The other deployment has the same names, so only the id of its log differs.
+        const name = key + database.nameOf("lamp").slice(3, -12) + "0".repeat(12);
+        database.manager.prepare(name, "sofa");
+        await start("shop", true);
+        await sleep(500);
+        expect(await order("desk")).toBe("committed");
+        await sleep(WAIT_MS);
+        expect(await listAlarms()).toEqual([expect.stringContaining(`the outcome of ${name}`)]);
+        await start("shop");
+        await sleep(WAIT_MS);
+        expect(database.listPrepared()).toEqual(["sofa"]);
         expect(database.done).toEqual(["lamp", "pen", "desk"]);
       }),
   );
