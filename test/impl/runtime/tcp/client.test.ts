@@ -326,9 +326,12 @@ describe("the client rejects", () => {
     ["not Unicode", "\ud800", "not valid Unicode"],
   ])("a command that is %s", async (_, text, reason) => {
     const ann = await startEchoNode("ann");
-    await expect(connectClient([ann.transport.address]).request(echoCommand(text))).rejects.toThrow(
-      reason,
-    );
+    const client = connectClient([ann.transport.address]);
+    expect(await expectFailure(client.request(echoCommand(text)))).toMatchObject({
+      name: "RequestFailed",
+      outcome: "not-sent",
+      refusal: expect.stringContaining(reason),
+    });
   });
 
   test("a sequence number that is already pending", async () => {
