@@ -23,6 +23,7 @@ const startShop = async (
   { till = "till", stores = ["shop"], log = 10_000 } = {},
 ) => {
   const peers = Object.fromEntries([till, ...stores].map((id) => [id, addressOf(id)]));
+  const lines: string[] = [];
   const folders = new Map<string, string>();
   const start = async (id: string, replace = false): Promise<void> => {
     await cluster.stop(id);
@@ -34,7 +35,10 @@ const startShop = async (
       coordinator: till,
       data: join(cluster.folder, folders.get(id) ?? id),
       config: { limits: { log } },
-      log: (line) => cluster.note(line),
+      log: (line) => {
+        lines.push(line);
+        cluster.note(line);
+      },
       ...(id !== till && { resource: database.manager }),
     });
   };
@@ -45,7 +49,7 @@ const startShop = async (
     return type;
   };
   const listAlarms = async () => (await cluster.nodes[stores[0]].status()).alarms ?? [];
-  return { start, order, listAlarms };
+  return { start, order, listAlarms, lines };
 };
 
 describe("two-phase-commit", () => {
@@ -127,6 +131,21 @@ describe("two-phase-commit", () => {
         expect(database.done).toEqual(["lamp", "pen", "desk"]);
       }),
   );
+
+  test("the last commit is repeated with a warning if it is lost while the store is stopped", () =>
+    withCluster("raft", async (cluster) => {
+      const database = createFallibleDatabase();
+      const { start, order, lines } = await startShop(cluster, database);
+      await order("lamp");
+      await cluster.stop("shop");
+      database.loseCommit("lamp");
+      await start("shop");
+      await sleep(WAIT_MS);
+      expect(database.done).toEqual(["lamp"]);
+      expect(lines.filter((line) => line.includes("the commit was lost"))).toEqual([
+        expect.stringContaining(database.nameOf("lamp")),
+      ]);
+    }));
 
   test("a commit that returns false is repeated, also after a restart", () =>
     withCluster("raft", async (cluster) => {
