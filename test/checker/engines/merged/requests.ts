@@ -9,7 +9,7 @@ export const MAY_END = { deadlockAllowed: "the requests end" };
 
 export interface Variation {
   readonly isOrdered?: boolean;
-  readonly limits?: { atMost?: number; whenFull?: "loseNewest" };
+  readonly limits?: { atMost?: number; whenFull?: "loseNewest" | "error" };
   readonly options?: Untyped;
   /** Members of the spec. Its `state`, `init` and `actions` are added to the usual ones. */
   readonly parts?: (network: Untyped) => Untyped;

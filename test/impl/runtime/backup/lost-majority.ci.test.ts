@@ -60,8 +60,8 @@ test("a node without a majority gives no backup, but its folder does once it has
   const protocol = raft(coordinator);
   const plan = await planCluster("a", "b");
   const [a, b] = await startCluster(protocol, plan);
-  await a.begin({ participants: ["bank"] });
-  await a.prepared({ transaction: 1, participant: "bank" });
+  const { transaction } = await a.begin({ participants: ["bank"] });
+  await a.prepared({ transaction, participant: "bank" });
   await b.close();
   await until("a to step down", async () => (await a.node.status()).role !== "leader");
   const file = newBackupFile();
@@ -84,7 +84,7 @@ test("a node without a majority gives no backup, but its folder does once it has
   const options = { data: temporaryFolder(), config: fastElection };
   await restore(protocol, { ...options, file });
   const node = await startNode(protocol, options);
-  expect(await node.outcome({ transaction: 1 })).toEqual({ type: "committed" });
+  expect(await node.outcome({ transaction })).toEqual({ type: "committed" });
 
   bytes[bytes.length >> 1] ^= 1;
   writeFileSync(segment, bytes);
