@@ -10,7 +10,7 @@ import { blocks, TOP, textOf } from "../../../docs/pages.ts";
 import { isInstance } from "../../../support/is-instance.ts";
 import { examineExample } from "../../check/lint/list-warnings.ts";
 
-const TICK_READS_NETWORK = "the messages cannot be merged: the effect of tick reads the network";
+const HOLDS_INSTANTS = "the messages cannot be merged: its messages hold instants";
 
 /** What the merged engine refuses or leaves open, with its reason. */
 const UNDECIDED: Record<string, string> = {
@@ -19,9 +19,9 @@ const UNDECIDED: Record<string, string> = {
   "election.ts: elected":
     "node[].term keeps rising after the faults have ended. This may be a livelock",
   // Its messages hold instants, so each tick changes all that are in flight.
-  "printer-lease.ts: deadlock": TICK_READS_NETWORK,
-  "printer-lease.ts: oneJob": TICK_READS_NETWORK,
-  "printer-lease.ts: prints": TICK_READS_NETWORK,
+  "printer-lease.ts: deadlock": HOLDS_INSTANTS,
+  "printer-lease.ts: oneJob": HOLDS_INSTANTS,
+  "printer-lease.ts: prints": HOLDS_INSTANTS,
   "printer-lease.ts: timeCanPass": "the merged engine does not check alwaysReachable",
 };
 
