@@ -113,7 +113,7 @@ test("put stores a string unchanged, and rejects a value of another type", async
   await client.put({ key: "k", value });
   for (const { put } of [store, client]) {
     await expect(put({ key: "k", value: Buffer.of(0xff) as never })).rejects.toThrow(
-      "value is a Buffer",
+      /value: .*expected string, received Buffer/,
     );
     await expect(put({ key: "k", value: 7 as never })).rejects.toThrow(
       /value: .*expected string.*\(got 7\)/,
