@@ -5,7 +5,7 @@ import {
   type HashRing,
   hashRing,
 } from "../../partitioning/consistent-hashing/consistent-hashing.ts";
-import type { FixedSettings } from "../../runtime/server/settings.ts";
+import type { FixedSettings } from "../../runtime/fixed-settings.ts";
 
 export interface Placement {
   readonly centreOf: (node: string) => string;

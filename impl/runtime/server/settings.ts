@@ -5,17 +5,10 @@ import { closeSync, constants, openSync, readFileSync, renameSync, writeFileSync
 import { join } from "node:path";
 import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
+import type { FixedSettings } from "../fixed-settings.ts";
 import { PRIVATE_FILE_MODE } from "../wal/private-files.ts";
 
-/** Maps each option to its value, and to an explanation of why it must not change. */
-export type FixedSettings = Readonly<Record<`--${string}`, FixedSetting>>;
-
-interface FixedSetting {
-  readonly value: string;
-  readonly why: string;
-  /** Earlier releases did not save this option, so a folder that lacks it takes the next start's. */
-  readonly isAddedIfMissing?: boolean;
-}
+export type { FixedSettings };
 
 /** Fixes the set of nodes, for protocols that rely on majorities. */
 export const fixedPeers = (nodes: readonly NodeId[]): FixedSettings => ({
