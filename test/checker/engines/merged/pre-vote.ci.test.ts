@@ -6,4 +6,4 @@ import { fix } from "../../../bench/merged/prevote.ts";
 test("a correct election with pre-votes and a node that stops is verified", async () => {
   const result = await check(fix, { engine: "merged" });
   expect(result.verdict).toBe("verified");
-}, 240_000);
+});
