@@ -43,7 +43,7 @@ MergedTurns.prototype.take = async function (...args) {
   return take.apply(this, args);
 };
 
-const earlyTurns = { [SIDE_SEARCH_OPTION]: { firstTurnStates: 100, factor: 15 } };
+const earlyTurns = { [SIDE_SEARCH_OPTION]: { firstTurnStates: 100, factor: 1 } };
 await check(instance(pings, {}), { states: 5_000, ...earlyTurns });
 `;
 
