@@ -80,6 +80,21 @@ const waitUntilJoined = (site: Site, id: string): Step =>
     site.until(async () => (await site.nodes[id].status()).role !== "joining"),
   );
 
+/** Long enough for a store to ask for its outcomes, and to sweep twice. */
+const SETTLING_MS = 10_000;
+
+/** Does what each alarm of c says: commits its work if the other store did, and else aborts it. */
+const finishWorkInDoubt = (site: Site): Step =>
+  step("finish the work that the alarms name", async () => {
+    await site.world.sleep(SETTLING_MS);
+    const { b, c } = site.nodes;
+    for (const alarm of (await c.status()).alarms ?? []) {
+      const [, name] = /the outcome of (\S+)/.exec(alarm) ?? [];
+      if (b.resource.done.includes(c.resource.prepared.get(name))) c.resource.commit(name);
+      else c.resource.abort(name);
+    }
+  });
+
 const replaceCoordinator =
   (asksClients: boolean): Script =>
   async ({ site, begin }) => {
@@ -169,7 +184,7 @@ export const diskProcedures: readonly Procedure[] = [
       await begin();
       await lag("b");
       await site.crash("c");
-      return [startOnEmptyFolder(site, "c", "replace")];
+      return [startOnEmptyFolder(site, "c", "replace"), finishWorkInDoubt(site)];
     },
   },
   {

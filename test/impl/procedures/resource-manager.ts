@@ -3,6 +3,7 @@ export const createResourceManager = () => {
   const [prepared, done] = [new Map<string, string>(), [] as string[]];
   return {
     done,
+    prepared,
     prepare: (name: string, work: string) => void prepared.set(name, work),
     commit: (name: string) => {
       if (prepared.has(name)) done.push(prepared.get(name) as string);

@@ -105,7 +105,7 @@ const createCommitService = (): Service => {
       const resource = managers.get(flags.id);
       const node = await release.startCommitNode({ ...flags, coordinator: "a", resource });
       if (flags.id === "a") coordinator = node;
-      return node;
+      return { ...node, resource };
     },
     write: async (_, key) => {
       const { prefix = "" } = await coordinator.inDoubt();
