@@ -6,8 +6,8 @@ import { pathToFileURL } from "node:url";
 import { buildAssumptions, OLD_BUILD_TEXT } from "./build-assumptions.ts";
 import { listScripts } from "./captures/inspector.ts";
 import { listInstances } from "./exported-instances.ts";
-import { listImportedModules } from "./project/imports.ts";
-import { attempt } from "./project/lookups.ts";
+import { listSpecifiers } from "./project/imports.ts";
+import { attempt, memoize } from "./project/lookups.ts";
 import { isPathSpecifier, isTypeScript, ModuleResolver } from "./project/module-resolver.ts";
 import { isOwnModule } from "./project/packages.ts";
 
@@ -33,32 +33,57 @@ const isLoaded = (file: string): boolean =>
     [file, file.replaceAll(sep, "/"), pathToFileURL(file).href].includes(url),
   );
 
-const inspectImports = (entry: string) => {
-  const resolver = new ModuleResolver();
-  const oldBuilds = new Set<string>();
-  listImportedModules(realpathSync(entry), (specifier, from) => {
-    const file = findQuietly(() => resolver.find(specifier, from));
-    if (file === undefined || isPathSpecifier(specifier) || !isOwnModule(file)) return file;
-    // Quorate's loader takes the source in place of an old build, but a test runner may not have.
-    const build = isTypeScript(file)
-      ? findQuietly(() => resolver.findPackageEntry(specifier, from))
-      : file;
-    const isOld = build !== undefined && resolver.isOldBuild(specifier, from, build);
-    if (isOld && (build === file || isLoaded(build))) oldBuilds.add(build);
-    return file;
-  });
-  return { oldBuilds: [...oldBuilds], editedPackages: [...resolver.editedPackages] };
-};
+interface Import {
+  readonly file: string;
+  /** The build that the import leads to, if it is older than its sources. */
+  readonly oldBuild?: string;
+}
+
+/** Remembers what it has read, so create a new one when modules are loaded again. */
+class ImportInspector {
+  readonly resolver = new ModuleResolver();
+
+  listOldBuilds(entry: string): string[] {
+    const files = new Set([realpathSync(entry)]);
+    const oldBuilds = new Set<string>();
+    for (const from of files)
+      for (const { file, oldBuild } of this.#listOwnImports(from)) {
+        files.add(file);
+        // Quorate's loader takes the source in place of an old build, but a test runner may not have.
+        if (oldBuild !== undefined && (oldBuild === file || isLoaded(oldBuild)))
+          oldBuilds.add(oldBuild);
+      }
+    return [...oldBuilds];
+  }
+
+  readonly #listOwnImports = memoize((from): Import[] =>
+    listSpecifiers(from).flatMap((specifier): Import[] => {
+      const { resolver } = this;
+      const file = findQuietly(() => resolver.find(specifier, from));
+      if (!isOwnModule(file)) return [];
+      if (isPathSpecifier(specifier)) return [{ file }];
+      const build = isTypeScript(file)
+        ? findQuietly(() => resolver.findPackageEntry(specifier, from))
+        : file;
+      const isOld = build !== undefined && resolver.isOldBuild(specifier, from, build);
+      return [isOld ? { file, oldBuild: build } : { file }];
+    }),
+  );
+}
+
+/**
+ * A test file may import a whole application, and check many specs. Its modules are loaded once, so
+ * they are also inspected once.
+ */
+const sharedInspector = new ImportInspector();
 
 /** Returns an assumption for each old build that a loaded module ran. */
-export const listOldBuilds = (path: string, cwd: string): string[] =>
-  isOwnModule(path)
-    ? inspectImports(path).oldBuilds.map((file) => describeOldBuild(file, cwd))
-    : [];
+export const listOldBuilds = (path: string, cwd: string, inspector = sharedInspector): string[] =>
+  isOwnModule(path) ? inspector.listOldBuilds(path).map((file) => describeOldBuild(file, cwd)) : [];
 
 /** The module may export instances that are declared in an old build, which does not import itself. */
 export const recordOldBuilds = (path: string, module: object, cwd: string): void => {
-  const assumptions = listOldBuilds(path, cwd);
+  const assumptions = listOldBuilds(path, cwd, new ImportInspector());
   buildAssumptions.set(pathToFileURL(path).href, assumptions);
   if (assumptions.length === 0) return;
   for (const { address } of listInstances(module))
@@ -66,8 +91,11 @@ export const recordOldBuilds = (path: string, module: object, cwd: string): void
 };
 
 /** Returns a line of advice for each package whose source may have failed for lack of its bundler. */
-export const explainEditedPackages = (path: string, cwd: string): string[] =>
-  inspectImports(path).editedPackages.map(
+export const explainEditedPackages = (path: string, cwd: string): string[] => {
+  const inspector = new ImportInspector();
+  inspector.listOldBuilds(path);
+  return [...inspector.resolver.editedPackages].map(
     (folder) =>
       `The source of ${formatPath(folder, cwd) || "this package"} was loaded, because its build is older. If it needs its bundler, build it again.`,
   );
+};
