@@ -8,6 +8,7 @@ import { StepError } from "../../specs/language/processes/step-error.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { ignorePromise } from "../../specs/language/synchronous.ts";
 import { UnknownFieldError } from "../../specs/language/types/intern.ts";
+import { isCausedByBound } from "./schema/bounds.ts";
 import { COLLECTION_METHODS_HINT, StateReadError } from "./state/read-errors.ts";
 import { withStateCloning } from "./structured-clone.ts";
 
@@ -30,9 +31,9 @@ export const callSpec = <T>(
     return withStateCloning(run);
   } catch (error) {
     const explanation = explainError(error, role, states);
-    const advice = explanation.includes("structuredClone")
-      ? ""
-      : suggestStructuredClone(error) || suggestEqual(error);
+    // A search may cut off thousands of steps at a bound, and the advice has to read the stack.
+    const needsAdvice = !explanation.includes("structuredClone") && !isCausedByBound(error);
+    const advice = needsAdvice ? suggestStructuredClone(error) || suggestEqual(error) : "";
     throw new SpecError(`${location()}: ${explanation}${advice}`, { cause: error });
   }
 };
