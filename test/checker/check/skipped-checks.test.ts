@@ -107,21 +107,19 @@ test.for<[InstanceOptions<ReturnType<typeof counters>>, number, CheckName[]]>([
 });
 
 /** Has 2^bits states. To show that it can finish, the check must expand half of them again. */
-const flags = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
-  const Bit = range(1, bits);
+const dials = ({ bits, canFinish }: { bits: number; canFinish: boolean }) => {
+  const top = 2 ** (bits - 10) - 1;
   return spec({
-    name: "flags",
-    state: { isSet: mapOf(Bit, boolean) },
-    init: { isSet: false },
+    name: "dials",
+    state: { isOn: boolean, low: range(0, 511), high: range(0, top) },
+    init: { isOn: false, low: 0, high: 0 },
     actions: {
       wait: { effect: () => {} },
-      set: {
-        params: { bit: Bit },
-        guard: (s, { bit }) => !s.isSet[bit],
-        effect: (s, { bit }) => void (s.isSet[bit] = true),
-      },
+      turnOn: { guard: (s) => !s.isOn, effect: (s) => void (s.isOn = true) },
+      raiseLow: { guard: (s) => s.low < 511, effect: (s) => void s.low++ },
+      raiseHigh: { guard: (s) => s.high < top, effect: (s) => void s.high++ },
     },
-    terminal: (s) => s.isSet[1] && canFinish,
+    terminal: (s) => s.isOn && canFinish,
   });
 };
 
@@ -131,7 +129,7 @@ test.each([
 ])(
   "with 2^%i states and canFinish %s, that is checked, and the verdict is %s",
   async (bits, canFinish, verdict) => {
-    const result = await check(instance(flags, { bits, canFinish }), { secondOpinion: false });
+    const result = await check(instance(dials, { bits, canFinish }), { secondOpinion: false });
     const skipped = result.skipped?.find(({ check }) => check === "finish");
     expect([result.verdict, skipped]).toEqual([verdict, undefined]);
   },
