@@ -19,6 +19,10 @@ export class StateReadError extends SpecError {
     this.#formatMessage = formatMessage;
   }
 
+  isAbout(part: unknown): boolean {
+    return this.#part === part;
+  }
+
   /** Returns the message with the path of the part, if one of these states contains it. */
   messageIn(states: readonly unknown[]): string {
     for (const state of states) {
