@@ -1,6 +1,7 @@
 // The procedures that change a cluster's members, addresses or leader, or move data between them.
 import assert from "node:assert/strict";
 import {
+  acceptNonMember,
   ask,
   expectMembers,
   ignoring,
@@ -120,7 +121,9 @@ export const memberProcedures: readonly Procedure[] = [
       await begin();
       return [
         await prepareJoiner(site, "d"),
-        ask(site, "a", "replace-member", { id: "c", by: "d", address: site.addressOf("d") }),
+        acceptNonMember(
+          ask(site, "a", "replace-member", { id: "c", by: "d", address: site.addressOf("d") }),
+        ),
         ...stopEach(site, ["c"]),
         expectMembers(site, ["a", "b", "d"]),
       ];

@@ -65,11 +65,14 @@ export const ask = (site: Site, via: string, command: string, fields: object = {
   },
 });
 
-/** An operator who repeats a removal takes the refusal of the name as its success. */
-export const removeMember = (site: Site, via: string, id: string): Step => {
-  const removal = ask(site, via, "remove-member", { id });
-  return { ...removal, run: () => Promise.resolve(removal.run()).catch(ignoring(/is no member/)) };
-};
+/** An operator who repeats a removal or a replacement takes the refusal of the name as its success. */
+export const acceptNonMember = (removal: Step): Step => ({
+  ...removal,
+  run: () => Promise.resolve(removal.run()).catch(ignoring(/is no member/)),
+});
+
+export const removeMember = (site: Site, via: string, id: string): Step =>
+  acceptNonMember(ask(site, via, "remove-member", { id }));
 
 export const stopEach = (site: Site, ids = NODES): Step[] =>
   ids.map((id) => step(`stop ${id}`, () => site.stop(id)));

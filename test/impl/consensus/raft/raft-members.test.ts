@@ -112,6 +112,9 @@ test("an invalid membership change is refused and changes nothing", async () => 
   expect(
     await awaitRefusal(client["replace-member"]({ id: "x", by: "d", address: addresses.d })),
   ).toBe("x is no member; those are a, b, c");
+  expect(
+    await awaitRefusal(client["replace-member"]({ id: "x", by: "b", address: addresses.b })),
+  ).toBe("x is no member; those are a, b, c");
   expect(await awaitRefusal(client["transfer-leadership"]({ to: "x" }))).toBe(
     "x is not a voting member; the voters are a, b, c",
   );
