@@ -1,10 +1,12 @@
 // Lists that travel in pages. A node answers each request with one page, so that a large store
 // neither exceeds a frame nor stalls the node. The command's method collects the pages.
 //
-// An ordinary page does not say whether more follow, because clients of earlier releases reject an
+// A page does not say whether more follow, because clients of earlier releases reject an
 // unknown field. So a list ends with the first page that is not full, and one with a limit asks for
-// one item too many.
+// one item too many. For the same reason, a node refuses a page that is too large instead of cutting
+// it short, and the client asks again for fewer keys.
 import { z } from "zod";
+import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import type { FieldTypes, Tagged, Variants } from "./schema.ts";
 
 /** The keys in one request. A store's field `most` must allow this many. */
@@ -29,14 +31,41 @@ export interface Paging {
   collect(call: ListCall): Promise<unknown>;
 }
 
-export interface PageOfKeys extends Tagged {
-  readonly keys?: readonly string[];
-  /** Set if the node has cut the page short because of its size. */
-  readonly more?: boolean;
+/** A page must fit into a frame of 16 MiB, together with its envelope. */
+const MAX_PAGE_BYTES = 2 ** 24 - 2 ** 16;
+
+const OVERSIZED_PAGE = /^only (\d+) of these keys fit into one answer/;
+
+/** Returns the reason for which a node refuses to send these keys, if they are too long. */
+export const describeOversizedPage = (keys: readonly string[]): string | undefined => {
+  let bytes = 0;
+  const fitting = keys.findIndex((key) => (bytes += Buffer.byteLength(key)) > MAX_PAGE_BYTES);
+  if (fitting < 0) return undefined;
+  return `only ${fitting} of these keys fit into one answer. Upgrade the client, or list fewer than that at a time, with most and after`;
+};
+
+export interface PageOfKeys {
+  /** The node's answer, which has no keys if it is no page. */
+  readonly result: Tagged & { readonly keys?: readonly string[] };
+  readonly isLast: boolean;
 }
 
-export const isLastPage = ({ keys = [], more }: PageOfKeys, most: number): boolean =>
-  keys.length < most && !more;
+/** Asks for `most` keys, or for as many of them as fit into one answer. */
+export const requestPage = async (
+  request: ListCall["request"],
+  command: Tagged,
+  most: number,
+): Promise<PageOfKeys> => {
+  try {
+    const result = (await request({ ...command, most } as Tagged)) as PageOfKeys["result"];
+    return { result, isLast: (result.keys?.length ?? 0) < most };
+  } catch (error) {
+    const refusal = error instanceof RequestFailed ? error.refusal : undefined;
+    const fitting = Number(OVERSIZED_PAGE.exec(refusal ?? "")?.[1]);
+    if (fitting > 0 && fitting < most) return requestPage(request, command, fitting);
+    throw error;
+  }
+};
 
 /** The pages of a command that has the field `after`, and returns `keys`. Each is its own read. */
 export const PAGES_OF_KEYS: Paging = {
@@ -46,11 +75,10 @@ export const PAGES_OF_KEYS: Paging = {
     for (;;) {
       const most = Math.min(KEYS_PER_PAGE, wanted - keys.length);
       const position = keys.length === 0 ? {} : { after: keys.at(-1) };
-      const next = { ...command, ...position, most };
-      const page = (await request(next)) as PageOfKeys;
-      if (page.keys === undefined) return page;
-      keys.push(...page.keys);
-      if (isLastPage(page, most) || keys.length >= wanted) return { type: page.type, keys };
+      const { result, isLast } = await requestPage(request, { ...command, ...position }, most);
+      if (result.keys === undefined) return result;
+      keys.push(...result.keys);
+      if (isLast || keys.length >= wanted) return { type: result.type, keys };
     }
   },
 };

@@ -11,7 +11,8 @@ import { addWatchSupport, trustBuiltInReads } from "../../kit/built-in-machines.
 import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
-import { pageLimit } from "../../kit/paged-list.ts";
+import { describeOversizedPage, pageLimit, withMore } from "../../kit/paged-list.ts";
+import { createRefusal } from "../../kit/refusals.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { admitWrite } from "./admission.ts";
 import { fromStoredKey, RESERVED, toStoredKey } from "./binary-text.ts";
@@ -122,16 +123,10 @@ const writeKey = (store: Store, key: string, value: string | null, ttl?: number)
     : { type: "value", value, version, expires };
 };
 
-/**
- * A page must fit into a frame of 16 MiB. The limit is no lower, because clients of earlier releases
- * fail on a page that was cut short.
- */
-const MAX_PAGE_BYTES = 15 * 2 ** 20;
-
-const toPage = (keys: string[]): { type: "keys"; keys: string[]; more?: boolean } => {
-  let bytes = 0;
-  const end = keys.findIndex((key) => (bytes += Buffer.byteLength(key)) > MAX_PAGE_BYTES);
-  return end < 0 ? { type: "keys", keys } : { type: "keys", keys: keys.slice(0, end), more: true };
+/** A read may answer with the kit's refusal, although that is none of the declared results. */
+const toPage = (keys: string[]): { type: "keys"; keys: string[] } => {
+  const why = describeOversizedPage(keys);
+  return why === undefined ? { type: "keys", keys } : (createRefusal({}, why) as never);
 };
 
 const readChanges = (store: Store, prefix: string, after: Cursor) => {
@@ -203,7 +198,7 @@ export const keyValue = replicated({
     value: { value: z.string().nullable(), version, expires: natural.optional() },
     /** A `cas` changed nothing, because the key has this value. */
     different: { value: z.string().nullable(), version, expires: natural.optional() },
-    keys: { keys: z.array(z.string()), more: z.boolean().optional() },
+    keys: withMore({ keys: z.array(z.string()) }),
     /**
      * Replies in order. If there are fewer than commands, the rest were not executed, because the
      * answer would be too long.

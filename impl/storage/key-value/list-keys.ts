@@ -14,12 +14,11 @@
 // The nodes keep nothing for a list, and writes do not make it start again.
 
 import {
-  isLastPage,
   KEYS_PER_PAGE,
   type ListCall,
   PAGES_OF_KEYS,
-  type PageOfKeys,
   type Paging,
+  requestPage,
 } from "../../kit/paged-list.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
@@ -49,8 +48,8 @@ export const KEYS_OF_ONE_MOMENT: Paging = {
 
     // Most lists fit into one page, which is one read.
     const most = Math.min(wanted, KEYS_PER_PAGE);
-    const page = (await request({ ...command, most } as Tagged)) as PageOfKeys;
-    if (isLastPage(page, most) || page.keys?.length === wanted) return page;
+    const { result, isLast } = await requestPage(request, command, most);
+    if (isLast || result.keys?.length === wanted) return result;
 
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const keys = await new Listing(call).read({ followsEachPage: attempt > 1 });
@@ -114,11 +113,11 @@ class Listing {
   }
 
   async #readPage(): Promise<void> {
-    const command = { ...this.#call.command, after: this.#lastKey, most: KEYS_PER_PAGE };
-    const page = await this.#request<PageOfKeys>(command);
-    for (const key of page.keys ?? []) this.#keys.add(key);
-    this.#lastKey = page.keys?.at(-1) ?? this.#lastKey;
-    this.#isComplete = isLastPage(page, KEYS_PER_PAGE);
+    const command = { ...this.#call.command, after: this.#lastKey };
+    const { result, isLast } = await requestPage(this.#call.request, command, KEYS_PER_PAGE);
+    for (const key of result.keys ?? []) this.#keys.add(key);
+    this.#lastKey = result.keys?.at(-1) ?? this.#lastKey;
+    this.#isComplete = isLast;
   }
 
   /**

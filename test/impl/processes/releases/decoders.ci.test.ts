@@ -108,12 +108,6 @@ const isForEveryRelease =
   ({ type }: Tagged): boolean =>
     name !== "commit-coordinator" || type !== "identity";
 
-/**
- * A node sends `more` only with a page that it has cut at its limit in bytes. 0.13.0 gave no answer to
- * such a list, and its client fails on this one too, instead of taking the page for the last.
- */
-const isCutPage = (result: Tagged): boolean => result.type === "keys" && "more" in result;
-
 const listRejectedCommands = async (from: Version, to: Version, name: string) => {
   const { schema, checks } = await loadProtocol(to, name);
   const parse = (await loadRelease(to)).createCommandParser(schema.commands);
@@ -143,8 +137,7 @@ const sendResults = async (from: Version, to: Version, name: string) => {
     .flatMap((variants) =>
       Object.keys(variants).length === 0 ? [] : listVariantSamples(variants, name),
     )
-    .filter(isForEveryRelease(name))
-    .filter((result) => to === "the current code" || !isCutPage(result));
+    .filter(isForEveryRelease(name));
   const { connect } = await loadRelease(to);
   const receiver = await loadProtocol(to, name);
   const client = connect(receiver, { at: [transport.address], timeoutMs: 120_000 });

@@ -119,3 +119,13 @@ test("each page of long keys fits into a frame, and the list is complete", async
   expect(Math.max(...sizes)).toBeLessThan(DEFAULT_LIMITS.frameBytes);
   expect(await store.list({ most: 60 }, () => {})).toHaveProperty("more", false);
 });
+
+test("a page that does not fit is refused with the number of keys that do", async () => {
+  const store = createStore(nameKeys(60).map((key) => key.padEnd(100_000, "€")));
+  const answers: object[] = [];
+  await store.list({}, (_, result) => answers.push(result));
+  expect(answers[0]).toEqual({
+    type: "refused",
+    why: expect.stringContaining("only 55 of these keys fit into one answer. Upgrade the client"),
+  });
+});
