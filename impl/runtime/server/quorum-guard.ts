@@ -41,7 +41,7 @@ export const startWithQuorumGuard = async <P extends Protocol>(
         isOpen = true;
         guard.isFounder = event.isNew && !options.replace;
         // A node that finds its log outdated goes on with an empty folder.
-        guard.load();
+        guard.load(event.isNew);
       } else if (isOpen && started !== undefined) guard.save(started);
     } catch (error) {
       isOpen = false;
@@ -73,6 +73,7 @@ class QuorumGuard<P extends Protocol> {
   readonly #own: QuorumOptions<P>;
   /** The smallest protected `write` since the last catch-up, as the file has it. */
   #saved = 0;
+  #hasFile = false;
   /** The same during this run, at this node or at a peer. */
   #smallestWrite: number;
   #hasCaughtUp = false;
@@ -84,12 +85,19 @@ class QuorumGuard<P extends Protocol> {
     this.#own = own;
     // Every read overlaps a write to all nodes, so that value restricts nothing.
     this.#smallestWrite = this.#overlap(own.read, own.write) ? own.write : own.nodeCount;
-    this.load();
+    this.load(false);
   }
 
-  load(): void {
+  /**
+   * Earlier releases saved no quorums. The first start on such a folder has to trust that its `read`
+   * overlaps all past writes. It trusts no more than that, so a smaller one needs a catch-up.
+   */
+  load(isNew: boolean): void {
+    const { read, write, nodeCount } = this.#own;
     const saved = readSettings(join(this.#data, QUORUMS_FILE));
-    this.#saved = Number(saved?.smallestWrite ?? this.#own.nodeCount);
+    const assumed = isNew || !this.#overlap(read, write) ? nodeCount : nodeCount + 1 - read;
+    this.#hasFile = saved !== undefined;
+    this.#saved = Number(saved?.smallestWrite ?? assumed);
   }
 
   #overlap(read: number, write: number): boolean {
@@ -138,10 +146,14 @@ class QuorumGuard<P extends Protocol> {
 
   /** Runs after every step of the node, and writes the file only if its number changes. */
   save(node: RunningNode<P>): void {
-    if (this.#saved === this.#smallestWrite) return;
+    if (this.#hasFile && this.#saved === this.#smallestWrite) return;
     this.#hasCaughtUp ||= this.#own.hasCaughtUp(node.state);
-    if (this.#saved < this.#smallestWrite && !this.#hasCaughtUp) return;
-    writeSettings(join(this.#data, QUORUMS_FILE), { smallestWrite: String(this.#smallestWrite) });
-    this.#saved = this.#smallestWrite;
+    const smallestWrite = this.#hasCaughtUp
+      ? this.#smallestWrite
+      : Math.min(this.#saved, this.#smallestWrite);
+    if (this.#hasFile && smallestWrite === this.#saved) return;
+    writeSettings(join(this.#data, QUORUMS_FILE), { smallestWrite: String(smallestWrite) });
+    this.#saved = smallestWrite;
+    this.#hasFile = true;
   }
 }

@@ -1,5 +1,5 @@
 // The stores with quorums refuse a change of quorums that would give stale reads, and no other.
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { type RunningService, withService } from "./any-service.ts";
@@ -39,6 +39,18 @@ test(
     await restart(service, "ac", 2, 3);
     await expect(restart(service, "c", 1, 3)).rejects.toThrow(MISSES_A_WRITE);
     await restart(service, "abc", 2, 3, { catchUp: false });
+    await expect(restart(service, "c", 1, 3)).rejects.toThrow(MISSES_A_WRITE);
+    await restart(service, "abc", 2, 3);
+    await restart(service, "abc", 1, 3);
+    expect((await service.nodes.c.get({ key: "colour" })).value).toBe("green");
+  }),
+);
+
+test(
+  "a folder that has saved no quorums must catch up before its read becomes smaller",
+  withMissedWrite(async (service) => {
+    rmSync(join(service.folderOf("c"), ".quorums.json"));
+    await restart(service, "c", 2, 3);
     await expect(restart(service, "c", 1, 3)).rejects.toThrow(MISSES_A_WRITE);
     await restart(service, "abc", 2, 3);
     await restart(service, "abc", 1, 3);
