@@ -5,12 +5,14 @@ import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-co
 import { commitConfig } from "../commit/two-phase-commit/config.ts";
 import { commitSettings } from "../commit/two-phase-commit/embedded.ts";
 import { commitSchema } from "../commit/two-phase-commit/schema.ts";
+import { requireNoWorkRuns } from "../commit/two-phase-commit/work-runs.ts";
 import { parseFlags } from "../kit/flags.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
 import type { RunCommitFlags } from "./node-options.ts";
 import { DEFAULT_CLUSTER, parseMembers, requireFlag, withFlagErrors } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
+import { checkSettings } from "./settings.ts";
 
 const { participants: _participants, ...settings } = commitSchema.config;
 
@@ -43,6 +45,7 @@ export const runTwoPhaseCommit = async (
       ...(flags.takeOver === undefined ? {} : { takesOverAfter: flags.takeOver }),
     }),
   );
+  checkSettings(() => requireNoWorkRuns(data));
   const cluster = flags.cluster ?? DEFAULT_CLUSTER;
   const replace = flags.replace ?? false;
   const initialise = replace || (flags.initialise ?? false);

@@ -8,9 +8,13 @@ import {
 } from "../runtime/server/settings.ts";
 
 /** @throws SpecError if the node in `data` was first started with different settings. */
-export const checkFixedSettings = (data: string, settings: FixedSettings): void => {
+export const checkFixedSettings = (data: string, settings: FixedSettings): void =>
+  checkSettings(() => requireSameSettings(data, settings));
+
+/** Runs a check, and reports its `SettingsError` as a mistake in the command. */
+export const checkSettings = (check: () => void): void => {
   try {
-    requireSameSettings(data, settings);
+    check();
   } catch (error) {
     if (!(error instanceof SettingsError)) throw error;
     throw new SpecError(error.option === undefined ? error.message : `--${error.message}`);

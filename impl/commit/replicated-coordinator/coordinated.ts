@@ -12,8 +12,13 @@ import {
   type Report,
   type ResourceManager,
 } from "../resource-managers/manager-adapter.ts";
-import { type coordinator, DEFAULT_PATIENCE_MS, type LogIdentity } from "./coordinator.ts";
-import { formatTransactionName, parseOwnNames, TRANSACTION_NAME } from "./transaction-names.ts";
+import { type coordinator, DEFAULT_PATIENCE_MS } from "./coordinator.ts";
+import {
+  formatTransactionName,
+  type LogIdentity,
+  sortNames,
+  TRANSACTION_NAME,
+} from "./transaction-names.ts";
 
 /** A client of `raft(coordinator)`, or one of its nodes. */
 export type Coordinator = Calls<
@@ -87,12 +92,15 @@ const collectRejections = (settled: readonly PromiseSettledResult<unknown>[]): u
   settled.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
 
 /** Returns undefined if the log has no id yet. A cluster that runs version 1 refuses to tell. */
-const readIdentity = async (log: Coordinator): Promise<LogIdentity | undefined> => {
+const readIdentity = async (
+  log: Coordinator,
+  fields: { readonly transaction?: number } = {},
+): Promise<LogIdentity | undefined> => {
   try {
-    const reply = await log.identity({});
+    const reply = await log.identity(fields);
     if (reply.type !== "identity") return undefined;
-    const { logId, first } = reply;
-    return logId === undefined || first === undefined ? undefined : { logId, first };
+    const { logId, runs } = reply;
+    return logId === undefined ? undefined : { logId, runs: [...runs] };
   } catch (error) {
     if (error instanceof RequestFailed && error.refusal !== undefined) return undefined;
     throw error;
@@ -156,12 +164,12 @@ export const coordinated = <Name extends string>(
     const reply = await log.pending({ participant });
     const pending = new Set(reply.type === "pending" ? reply.transactions : []);
     const identity = await readIdentity(log);
-    const unfinished = parseOwnNames(identity, prepared ?? []);
+    const { own: unfinished, ofUnknownRuns } = sortNames(identity, prepared ?? []);
     const listed = new Set(unfinished.values());
     for (const transaction of pending)
       if (!listed.has(transaction))
         unfinished.set(formatTransactionName(identity, transaction), transaction);
-    adapter.keepAlarmsOf(new Set(unfinished.keys()));
+    adapter.keepAlarmsOf(new Set([...unfinished.keys(), ...ofUnknownRuns]));
 
     const tryToFinish = (work: NamedTransaction, isCommitted: boolean) =>
       finish(work, participant, isCommitted).catch((error) => errors.push(error));
@@ -170,6 +178,9 @@ export const coordinated = <Name extends string>(
       adapter.raiseAlarm(name, `${text}. ${FINISH_BY_HAND}`);
       errors.push(new RangeError(text));
     };
+
+    for (const name of ofUnknownRuns)
+      leaveAlone(name, "which another copy of this coordinator's log began, or this one long ago");
 
     /** The outcomes of listed work that the participant has already acknowledged. */
     const acknowledged = new Map<string, string>();
@@ -185,7 +196,7 @@ export const coordinated = <Name extends string>(
 
     // Most of these were finished after they were listed. If one is still prepared, either its
     // commit was lost, or its `prepare` took effect after the abort.
-    const stillPrepared = parseOwnNames(identity, await adapter.listPrepared());
+    const stillPrepared = sortNames(identity, await adapter.listPrepared()).own;
     await recoverEach(stillPrepared, async ([name, transaction]) => {
       const outcome = acknowledged.get(name);
       if (outcome === "forgotten") leaveAlone(name, "whose outcome the coordinator has forgotten");
@@ -209,7 +220,7 @@ export const coordinated = <Name extends string>(
       if (begun.type !== "begun") throw new RangeError(begun.type);
       const { transaction } = begun;
       // The id is not cached, because another log may take over the cluster's addresses.
-      const name = formatTransactionName(await readIdentity(log), transaction);
+      const name = formatTransactionName(await readIdentity(log, { transaction }), transaction);
       const preparations = participants.map((participant) =>
         prepare(name, participant, work[participant] as string, patienceMs),
       );

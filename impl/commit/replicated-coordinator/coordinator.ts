@@ -9,8 +9,8 @@
  * transactions have aborted. All others have committed.
  *
  * Transaction numbers are never reused, even after a restore. A restored coordinator cannot know
- * what was decided after its backup, so it treats those transactions as never begun. Each log also
- * has a random id, by which it tells its work from that of another coordinator.
+ * what was decided after its backup, so it treats those transactions as never begun. Random ids tell
+ * its work from that of another coordinator, or of a copy of its folder (transaction-names.ts).
  *
  * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
  *         Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section
@@ -19,7 +19,7 @@
  *         two-phase-commit-replacement.ts beside it, for lost commits.
  */
 
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { trustBuiltInReads } from "../../kit/built-in-machines.ts";
 import { clock, randomId } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
@@ -29,8 +29,9 @@ import {
   skipByHash,
   skipIssuedNumbers,
 } from "../../kit/restored-numbers.ts";
-import { replicated } from "../../kit/state-machine.ts";
+import { type AdmitContext, replicated } from "../../kit/state-machine.ts";
 import { defineLimit, type Limit } from "../../runtime/limit.ts";
+import { findRun, type LogIdentity } from "./transaction-names.ts";
 
 /** The time in which all participants must vote, unless a transaction names its own. */
 export const DEFAULT_PATIENCE_MS = 10_000;
@@ -55,14 +56,6 @@ interface EndedTransactions {
   horizon: number;
 }
 
-/** Says which names of prepared work belong to this log. */
-export interface LogIdentity {
-  /** Random hexadecimal digits. */
-  readonly logId: string;
-  /** The first transaction whose name carries the id. */
-  readonly first: number;
-}
-
 export interface CoordinatorState {
   /** The number of the most recent transaction. */
   last: number;
@@ -79,6 +72,11 @@ export interface CoordinatorState {
 
 /** The coordinator remembers at least this many aborts, and at most twice as many. */
 export const REMEMBERED_ABORTS: Limit = defineLimit("coordinator.aborts", 10_000, { tiny: 1 });
+
+/** The same for runs. Work of a run that is forgotten needs an operator. */
+export const REMEMBERED_RUNS: Limit = defineLimit("coordinator.runs", 1_000, { tiny: 2 });
+
+const RUN_DIGITS = 8;
 
 /** A restore skips to the time at this rate, which keeps numbers within the 15 digits of a name. */
 const MAX_TRANSACTIONS_PER_MS = 100;
@@ -106,17 +104,51 @@ const skipTo = (state: CoordinatorState, last: number): void => {
   state.last = last;
 };
 
-const issueNumber = (state: CoordinatorState, nowMs: number, logId: string | undefined): number => {
+/** Begins a run with the next transaction, unless this nonce has already begun one. */
+const noteRun = (state: CoordinatorState, { runs }: LogIdentity, nonce: string): void => {
+  const id = nonce.slice(-RUN_DIGITS);
+  if (runs.findLast((run) => run.id === id)) return;
+  if (runs.push({ id, first: state.last + 1 }) <= 2 * REMEMBERED_RUNS.value) return;
+  // A transaction that has not ended still needs its name.
+  const oldestOpen = Object.keys(state.transactions).reduce(
+    (least, number) => Math.min(least, Number(number)),
+    state.last + 1,
+  );
+  const unneeded = runs.findLastIndex(({ first }) => first <= oldestOpen);
+  runs.splice(0, Math.min(unneeded, REMEMBERED_RUNS.value));
+};
+
+const issueNumber = (state: CoordinatorState, nowMs: number, nonce: string | undefined): number => {
   if (state.isRestored) {
     skipTo(state, skipIssuedNumbers(state.last, nowMs, MAX_TRANSACTIONS_PER_MS));
     delete state.isRestored;
   }
-  if (state.identity === undefined && logId !== undefined) {
+  if (state.identity === undefined && nonce !== undefined) {
     // Some clients name work by its number alone, so the numbers of two logs should differ too.
-    if (state.last < MIN_SKIPPED_NUMBERS) skipTo(state, skipByHash(state.last, logId));
-    state.identity = { logId, first: state.last + 1 };
+    if (state.last < MIN_SKIPPED_NUMBERS) skipTo(state, skipByHash(state.last, nonce));
+    state.identity = { logId: nonce, runs: [] };
   }
+  // A node that has not yet replayed the upgrade to version 2 sends no nonce.
+  if (state.identity !== undefined) noteRun(state, state.identity, nonce ?? hashTime(nowMs));
   return ++state.last;
+};
+
+const hashTime = (nowMs: number): string =>
+  createHash("sha256").update(String(nowMs)).digest("hex");
+
+/** A node has one context from its start to its end, also if several nodes share a process. */
+const nonces = new WeakMap<AdmitContext, string>();
+
+const getNonce = (context: AdmitContext): string => {
+  const nonce = nonces.get(context) ?? randomBytes(8).toString("hex");
+  nonces.set(context, nonce);
+  return nonce;
+};
+
+const describeIdentity = ({ identity }: CoordinatorState, transaction: number | undefined) => {
+  if (identity === undefined) return { runs: [] };
+  const runs = transaction === undefined ? identity.runs : [findRun(identity, transaction)];
+  return { logId: identity.logId, runs: runs.flatMap((run) => (run ? [{ ...run }] : [])) };
 };
 
 const wasBegun = ({ last, skipped = [] }: CoordinatorState, number: number): boolean =>
@@ -163,15 +195,15 @@ interface BeginCommand {
   readonly participants: readonly string[];
   readonly patience: number;
   readonly now?: number | undefined;
-  readonly logId?: string | undefined;
+  readonly nonce?: string | undefined;
 }
 
 const begin = (
   state: CoordinatorState,
-  { participants, patience, now = 0, logId }: BeginCommand,
+  { participants, patience, now = 0, nonce }: BeginCommand,
 ) => {
   const [unprepared, unfinished] = [[...participants], [...participants]];
-  state.transactions[issueNumber(state, now, logId)] = {
+  state.transactions[issueNumber(state, now, nonce)] = {
     outcome: "undecided",
     deadline: now + patience,
     unprepared,
@@ -256,28 +288,33 @@ export const coordinator = replicated({
   migrate: (state): CoordinatorState => ({ ...state, ended: { aborted: [], horizon: state.last } }),
   commands: {
     ...version1.commands,
-    begin: { ...version1.commands.begin, logId: randomId },
-    /** Returns the id of the log. Clients of version 1 would reject it as a field of `begun`. */
-    identity: {},
+    begin: { ...version1.commands.begin, nonce: randomId },
+    /** Returns the ids for names. Clients of version 1 would reject them as fields of `begun`. */
+    identity: {
+      transaction: natural.optional().describe("list only the run of this transaction"),
+    },
   },
   results: {
     ...version1.results,
-    /** Both fields are missing until the first transaction. */
-    identity: { logId: z.string().optional(), first: transaction.optional() },
+    /** `logId` is missing until the first transaction. */
+    identity: {
+      logId: z.string().optional(),
+      runs: z.object({ id: z.string(), first: transaction }).array(),
+    },
   },
   reads: ["pending", "identity"],
   initial: (): CoordinatorState => ({ ...version1.initial(), ended: { aborted: [], horizon: 0 } }),
   afterRestore,
-  // `apply` must be deterministic, so the node that the client called draws the id.
-  admit: (state, command) => {
-    if (command.type !== "begin") return command;
-    const { logId: _, ...fields } = command;
-    return state.identity ? fields : { ...fields, logId: randomBytes(8).toString("hex") };
-  },
+  // `apply` must be deterministic, so the node that the client called draws the nonce.
+  admit: (_, command, context) =>
+    command.type === "begin" ? { ...command, nonce: getNonce(context) } : command,
   apply: {
     ...version1.apply,
     begin,
-    identity: (state) => ({ type: "identity", ...state.identity }),
+    identity: (state, { transaction }) => ({
+      type: "identity",
+      ...describeIdentity(state, transaction),
+    }),
   },
 });
 

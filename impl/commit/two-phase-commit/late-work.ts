@@ -21,7 +21,7 @@ export const isOutcomeUnknown = (store: Participant, key: TransactionKey): boole
   !isBefore(parseKey(key), endedBefore(store));
 
 /** The reasons why only an operator can finish some work. */
-export type Doubt = "replaced" | "maybeForeign" | "forgotten" | "maybeDuplicate";
+export type Doubt = "replaced" | "maybeForeign" | "unknownRun" | "forgotten" | "maybeDuplicate";
 
 export interface LateWork {
   readonly key: TransactionKey;

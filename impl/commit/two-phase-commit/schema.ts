@@ -163,8 +163,16 @@ export const commitSchema = {
     },
     /** A "no" vote must have a reason. */
     Vote: { tx, vote: z.enum(["yes", "readOnly", "no"]), reason: reason.optional() },
-    /** `next` is for a replacement store: it is the first transaction that has not begun. */
-    Decision: { tx, decision, next: tx.optional(), term: term.optional(), mayHaveCommitted },
+    Decision: {
+      tx,
+      decision,
+      term: term.optional(),
+      mayHaveCommitted,
+      /** For a replacement store: the first transaction that has not begun. */
+      next: tx.optional(),
+      /** With `next`: this coordinator sets `mayHaveCommitted`, which earlier releases never do. */
+      marksAborts: z.literal(true).optional(),
+    },
     Ack: { tx },
     /** A store in doubt asks for the decision. */
     Inquiry: { tx },

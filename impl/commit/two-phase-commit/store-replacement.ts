@@ -51,7 +51,14 @@ export const requestNextId = (node: ParticipantNode): void => {
 export const sendNextId = (node: CoordinatorNode, to: NodeId, tx: TransactionId): void => {
   const { start, startedAt, begun } = node.state;
   const next = startedAt === null ? { start: start + 1, number: 1 } : { start, number: begun + 1 };
-  node.send(to, { type: "Decision", tx, decision: "abort", next, ...termField(node) });
+  node.send(to, {
+    type: "Decision",
+    tx,
+    decision: "abort",
+    next,
+    marksAborts: true,
+    ...termField(node),
+  });
 };
 
 /** Completes the join. A coordinator of an earlier release replies without `next`. */

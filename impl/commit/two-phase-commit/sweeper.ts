@@ -12,8 +12,8 @@ const ASK_OTHER_STORES = "commit it if the transaction's other stores did";
 
 const DOUBTS: Readonly<Record<Doubt, string>> = {
   replaced: `is unknown, because the store was replaced since. In the resource manager, ${ASK_OTHER_STORES}`,
-  maybeForeign:
-    "is unknown, because the store was replaced since. This cluster has not committed it, but it may be the work of another deployment with the same names. In the resource manager, leave it to that deployment if there is one",
+  maybeForeign: `is unknown, because the store was replaced since, and the work may be that of another deployment with the same names. If it is, leave it to that one. If not, then in the resource manager, ${ASK_OTHER_STORES}`,
+  unknownRun: `is unknown, because another copy of this store's folder prepared it. If that copy still runs, stop one of the two. If not, then in the resource manager, ${ASK_OTHER_STORES}`,
   forgotten: `is so old that the store has forgotten it, but its work is still prepared. In the resource manager, ${ASK_OTHER_STORES}`,
   maybeDuplicate:
     "was a commit, but its work is prepared again. Either the commit was lost, or a prepare from before the store's start took effect late. In the resource manager, commit it if its work is missing",
@@ -44,7 +44,8 @@ export const createSweeper = (
     if (listed === undefined || state === undefined || isStopping()) return;
     const active = new Set([...listActive(), ...applier.finishingLate]);
     manager.keepAlarmsOf(new Set([...[...active].map((key) => names.format(key)), ...listed]));
-    const own = names.selectOwn(state, listed);
+    const { own, doubtful } = names.sort(state, listed);
+    for (const [name, doubt] of doubtful) manager.raiseAlarm(name, describeDoubt(name, doubt));
     for (const { key, verdict } of lateWork.find(state, [...own.keys()], active)) {
       const name = own.get(key) as string;
       if (verdict !== "commit" && verdict !== "abort") {

@@ -118,6 +118,7 @@ export const startWithStaleLogRecovery = async <P extends Protocol>(
     },
     request: (command, timeoutMs, signal) => node.request(command, timeoutMs, signal),
     rollCall: node.rollCall,
+    findIncarnation: (peer) => node.findIncarnation(peer),
     moved: (peer, address) => {
       node.moved(peer, address);
       peers[peer] = address;

@@ -94,6 +94,8 @@ export interface RunningNode<P extends Protocol> {
    * Resolves once it serves.
    */
   readonly rollCall?: Promise<void> | undefined;
+  /** Returns the incarnation by which this node knows a peer, if they have met. */
+  findIncarnation(peer: NodeId): string | undefined;
   /** Updates the address of a peer. */
   moved(peer: NodeId, address: Address): void;
   /** Returns the peers that this node can send to now. */

@@ -5,7 +5,15 @@
 // named after the transaction and its state. `hold` blocks the shop in prepare or commit until it
 // is released. `start` runs a node in a test program, and `run` through the command line.
 // `runCommand` runs `quorate`, and returns its exit status and output.
-import { cpSync, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -87,11 +95,16 @@ const startShop = async () => {
         ...at("till"),
       ),
     balanceOfAnn: async () => (await runCommand("account", "balance", "ann", ...at("bank")))[1],
-    /** Lists the shop's files, without the random id in their names. */
+    /** Lists the shop's files, without the random ids in their names. */
     orders: () =>
       readdirSync(orders)
         .filter((file) => !file.startsWith("hold"))
-        .map((file) => file.replace(/-[0-9a-f]{16}/, "")),
+        .map((file) => file.replace(/(-[0-9a-f]+){4}/, "")),
+    /** Commits the first purchase in the shop's files, as an operator would. */
+    commitByHand: () => {
+      const file = join(orders, readdirSync(orders).find((name) => name.startsWith("1.1-")) ?? "");
+      renameSync(file, file.replace(/prepared$/, "commit"));
+    },
     hold: (gate: string) => {
       writeFileSync(join(orders, `hold-${gate}`), "");
       return () => rmSync(join(orders, `hold-${gate}`));
@@ -161,7 +174,8 @@ test.each(sampleEvenly(Object.entries(BALANCE_AFTER), 1))(
 test.each(sampleEvenly<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]], 1))(
   "a committed transaction completes after the disks of %j are lost",
   async (lost) => {
-    const { nodes, at, start, till, buy, balanceOfAnn, orders, hold } = await startShop();
+    const { nodes, at, start, till, buy, balanceOfAnn, orders, hold, commitByHand } =
+      await startShop();
 
     // The purchase commits, but the shop has not carried it out yet.
     const release = hold("commit");
@@ -181,6 +195,12 @@ test.each(sampleEvenly<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]], 1
     await kill(nodes.shop);
     release();
     await start("shop", lost.includes("shop") ? "new-shop" : "shop");
+    // Without the lost coordinator's id, the new store cannot tell that the work is this cluster's.
+    if (lost.length === 2) {
+      const [, status] = await runCommand("status", ...at("shop"));
+      expect(status).toContain("the outcome of 1.1-");
+      commitByHand();
+    }
     await eventually(orders).toEqual(["1.1.commit", expect.stringMatching(/commit$/)]);
 
     // A retry charges nothing: ann has paid for one lamp and one sofa.

@@ -3,8 +3,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
-import type { TransactionKey } from "../../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { WorkNames } from "../../../../impl/commit/two-phase-commit/work-names.ts";
 import {
   type ResourceManager,
   type StartedCommitNode,
@@ -13,6 +11,7 @@ import {
 import { awaitRefusal } from "../../../support/await-refusal.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
+import { nameWork } from "./name-work.ts";
 
 /** Sells each item at most once. Its state survives a restart of its store's node. */
 class Shop implements ResourceManager {
@@ -108,10 +107,7 @@ const startCluster = async ({
       amount,
       work: [{ store: "shop", work: goods }],
     });
-  const names = new WorkNames({ cluster: "quorate", coordinator: "till", store: "shop" });
-  names.setLog(store.node.incarnation);
-  /** Returns what the first log of the store calls a transaction. */
-  const nameOf = (key: TransactionKey) => names.format(key);
+  const nameOf = nameWork(till, store, `${home}/shop`);
   return { shop, till, bank, store, start, buy, alarms, nameOf };
 };
 
@@ -278,7 +274,7 @@ test("a store that restarts in doubt passes the decision on to its resource mana
   expect(shop.sold).toEqual(sold);
 });
 
-test("a replacement store leaves uncommitted work alone, and refuses to start with work of unknown outcome", async () => {
+test("a replacement store aborts uncommitted work, and refuses to start with work of unknown outcome", async () => {
   const { shop, store, start, buy, alarms, nameOf } = await startCluster({ inDoubtMs: 200 });
 
   // Transactions 1.1 and 1.2 abort for lack of funds.
@@ -290,10 +286,8 @@ test("a replacement store leaves uncommitted work alone, and refuses to start wi
   shop.reserved.clear();
   shop.reserved.set(nameOf("1.1"), "sofa");
   const replacement = await start("shop", shop, { data: "empty", replace: true });
-  const alarm = `${nameOf("1.1")} is unknown, because the store was replaced since. This cluster has not committed it`;
-  await until("it raises an alarm", () => alarms.some((text) => text.includes(alarm)));
-  expect([shop.sold, shop.recover()]).toEqual([[], [nameOf("1.1")]]);
-  shop.abort(nameOf("1.1"));
+  await until("the work is aborted", () => shop.reserved.size === 0);
+  expect([shop.sold, alarms]).toEqual([[], []]);
   await replacement.close();
 
   // 1.2 turns up only after the replacement, so the store has never asked for its outcome.

@@ -42,7 +42,7 @@ test("the coordinator finishes the work of both releases' clients, during and af
   const [oldClient, newClient] = [drive(released, "b"), drive(replicated, "c")];
   await oldClient.transaction({ shop: "plain name" }, patience);
   await newClient.transaction({ shop: "name with id" }, patience);
-  expect(database.nameOf("name with id")).toMatch(/^quorate-[0-9a-f]{16}-\d+$/);
+  expect(database.nameOf("name with id")).toMatch(/^quorate-[0-9a-f]{16}-[0-9a-f]{8}-\d+$/);
 
   for (const work of ["old node", "plain name", "name with id"]) database.loseCommit(work);
   await expect(newClient.recover()).rejects.toThrow("quorate-1, whose outcome the coordinator has");
@@ -133,3 +133,31 @@ test.each([10_000, 2])(
     await order("shelf");
   },
 );
+
+test("a replacement store does not trust an abort that the previous release only presumes", async () => {
+  const released = await importRelease<typeof twoPhase>("two-phase-commit");
+  const peers = { till: await findFreeAddress(), shop: await findFreeAddress() };
+  const config = { milliseconds: { votes: [timeoutMs, timeoutMs] } } as const;
+  const database = createFallibleDatabase();
+  const { logger, heard } = createRecordingLogger();
+  const start = async ({ startCommitNode }: typeof twoPhase, options: object) => {
+    const common = { peers, config, logger, timeoutMs, coordinator: "till" };
+    const node = await startCommitNode({ ...common, data: temporaryFolder(), ...options } as never);
+    onTestFinished(node.close);
+    return node;
+  };
+  const asShop = { id: "shop", resource: database.manager };
+  const [till, shop] = await Promise.all([
+    start(released, { id: "till" }),
+    start(twoPhase, asShop),
+  ]);
+  await till.transaction({ id: "lamp", work: [{ store: "shop", work: "lamp" }] });
+  await until("the order has ended", async () => (await till.status()).also?.transactions === 0);
+  await shop.close();
+  database.loseCommit("lamp");
+
+  await start(twoPhase, { ...asShop, replace: true });
+  const alarm = `the outcome of ${database.nameOf("lamp")} is unknown`;
+  await until("it raises an alarm", () => heard.some((text) => text.includes(alarm)));
+  expect(database.listPrepared()).toEqual(["lamp"]);
+});

@@ -1,8 +1,8 @@
 // A running store must abort the work that its resource manager prepared too late, and no other.
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { WorkNames } from "../../../../impl/commit/two-phase-commit/work-names.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
+import { nameWork } from "../../commit/two-phase-commit/name-work.ts";
 import { addressOf, type Cluster, withCluster } from "./cluster.ts";
 import { sleep } from "./virtual-clock.ts";
 
@@ -37,10 +37,9 @@ const startShop = async (cluster: Cluster, options: { sweep?: boolean }) => {
   const order = (id: string, stores = ["shop"]) =>
     cluster.nodes.till.transaction({ id, work: stores.map((store) => ({ store, work: id })) });
   const listAlarms = async () => (await cluster.nodes.shop.status()).alarms ?? [];
-  const names = new WorkNames({ cluster: "quorate", coordinator: "till", store: "shop" });
-  names.setLog(cluster.nodes.shop.node.incarnation);
+  const nameOf = nameWork(cluster.nodes.till, cluster.nodes.shop, join(cluster.folder, "shop"));
   // `first` is the name of the first transaction's work.
-  return { cluster, prepared, resource, start, order, listAlarms, first: names.format("1.1") };
+  return { cluster, prepared, resource, start, order, listAlarms, first: nameOf("1.1") };
 };
 
 const withShop = (
@@ -123,9 +122,10 @@ test.each([0, 2])("a commit that the database loses %i orders later is repeated"
 test.each(["before", "after"])(
   "work that was committed just %s a restart and is prepared again raises an alarm",
   (when) =>
-    withShop(async ({ prepared, start, order, listAlarms, first }) => {
+    withShop(async ({ prepared, resource, start, order, listAlarms }) => {
       if (when === "after") await start("shop");
       await order("lamp");
+      const [[first]] = resource.prepare.mock.calls;
       await sleep(1_000);
       if (when === "before") await start("shop");
       await order("sofa");

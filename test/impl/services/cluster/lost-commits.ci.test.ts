@@ -1,8 +1,12 @@
 // No service may abort committed work: not if a database loses the commit, not if a node has
-// restarted or been replaced, and not if a second coordinator uses the same database.
+// restarted or been replaced, and not if a second coordinator or a copy of a folder uses the same database.
+import { cpSync, lstatSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { REMEMBERED_ABORTS } from "../../../../impl/commit/replicated-coordinator/coordinator.ts";
+import {
+  REMEMBERED_ABORTS,
+  REMEMBERED_RUNS,
+} from "../../../../impl/commit/replicated-coordinator/coordinator.ts";
 import { coordinated, coordinator } from "../../../../impl/entries/commit-coordinator.ts";
 import { lockService } from "../../../../impl/entries/lock-service.ts";
 import { startCommitNode } from "../../../../impl/entries/two-phase-commit.ts";
@@ -25,7 +29,7 @@ const startShop = async (
   const peers = Object.fromEntries([till, ...stores].map((id) => [id, addressOf(id)]));
   const lines: string[] = [];
   const folders = new Map<string, string>();
-  const start = async (id: string, replace = false): Promise<void> => {
+  const start = async (id: string, replace = false, options = {}): Promise<void> => {
     await cluster.stop(id);
     if (replace) folders.set(id, `new ${id}`);
     cluster.nodes[id] = await startCommitNode({
@@ -40,6 +44,7 @@ const startShop = async (
         cluster.note(line);
       },
       ...(id !== till && { resource: database.manager }),
+      ...options,
     });
   };
   await Promise.all(Object.keys(peers).map((id) => start(id)));
@@ -51,6 +56,10 @@ const startShop = async (
   const listAlarms = async () => (await cluster.nodes[stores[0]].status()).alarms ?? [];
   return { start, order, listAlarms, lines };
 };
+
+/** Returns the name of work in a deployment that has the same names, so that only the ids differ. */
+const nameTwin = (name: string, key = name.split("-")[0]): string =>
+  [key, name.split("-")[1], ...Array(3).fill("0".repeat(8))].join("-");
 
 describe("two-phase-commit", () => {
   const CHANGES = {
@@ -117,20 +126,90 @@ describe("two-phase-commit", () => {
         const database = createFallibleDatabase();
         const { start, order, listAlarms } = await startShop(cluster, database);
         for (const item of ["lamp", "unicorn", "pen"]) await order(item);
-        // The other deployment has the same names, so only the id of its log differs.
-        const name = key + database.nameOf("lamp").slice(3, -12) + "0".repeat(12);
-        database.manager.prepare(name, "sofa");
+        database.manager.prepare(nameTwin(database.nameOf("lamp"), key), "sofa");
         await start("shop", true);
         await sleep(500);
         expect(await order("desk")).toBe("committed");
         await sleep(WAIT_MS);
-        expect(await listAlarms()).toEqual([expect.stringContaining(`the outcome of ${name}`)]);
+        expect(await listAlarms()).toEqual([]);
         await start("shop");
         await sleep(WAIT_MS);
         expect(database.listPrepared()).toEqual(["sofa"]);
         expect(database.done).toEqual(["lamp", "pen", "desk"]);
       }),
   );
+
+  test.each([
+    { replaced: ["shop"], done: ["lamp"], alarms: 0 },
+    { replaced: ["till", "shop"], done: [], alarms: 2 },
+  ])(
+    "a replacement of $replaced does not commit another deployment's work that has the same id",
+    ({ replaced, done, alarms }) =>
+      withCluster("raft", async (cluster) => {
+        const database = createFallibleDatabase();
+        const { start, order, listAlarms } = await startShop(cluster, database);
+        database.isDown = true;
+        expect(await order("lamp")).toBe("committed");
+        await cluster.stop("shop");
+        database.isDown = false;
+        // The other deployment's work is listed first.
+        database.manager.abort(database.nameOf("lamp"));
+        database.manager.prepare(nameTwin(database.nameOf("lamp")), "sofa");
+        database.prepareLate("lamp");
+        for (const id of replaced) await start(id, true);
+        await sleep(WAIT_MS);
+        expect([database.done, (await listAlarms()).length]).toEqual([done, alarms]);
+        expect(database.listPrepared()).toContain("sofa");
+      }),
+  );
+
+  test("a replacement that starts while the coordinator is down commits once it has met it", () =>
+    withCluster("raft", async (cluster) => {
+      const database = createFallibleDatabase();
+      const { start, order, lines } = await startShop(cluster, database);
+      database.isDown = true;
+      await order("lamp");
+      await cluster.stopAll();
+      database.isDown = false;
+      await start("shop", true);
+      await sleep(WAIT_MS);
+      await start("till");
+      await sleep(WAIT_MS);
+      expect(database.done).toEqual(["lamp"]);
+      expect(lines.filter((line) => line.includes("the outcome of"))).toEqual([]);
+    }));
+
+  test("copies of all folders leave the original's later work alone, and raise an alarm", () =>
+    withCluster("raft", async (cluster) => {
+      const database = createFallibleDatabase();
+      const { start, order, listAlarms } = await startShop(cluster, database);
+      const copyOf = (id: string) => join(cluster.folder, `copy of ${id}`);
+      const ids = ["till", "shop"];
+      await order("pen");
+      await cluster.stopAll();
+      for (const id of ids) cpSync(join(cluster.folder, id), copyOf(id), { recursive: true });
+      await Promise.all(ids.map((id) => start(id)));
+      database.isDown = true;
+      expect(await order("lamp")).toBe("committed");
+      await cluster.stopAll();
+      database.isDown = false;
+
+      await Promise.all(ids.map((id) => start(id, false, { data: copyOf(id) })));
+      expect(await order("desk")).toBe("committed");
+      await sleep(WAIT_MS);
+      const alarm = expect.stringContaining("another copy of this store's folder prepared it");
+      expect([database.listPrepared(), await listAlarms()]).toEqual([["lamp"], [alarm]]);
+    }));
+
+  test("a store does not start without its resource manager, until the operator retires that", () =>
+    withCluster("raft", async (cluster) => {
+      const { start, order } = await startShop(cluster, createFallibleDatabase());
+      const startWithout = () => start("shop", false, { resource: undefined });
+      await expect(startWithout()).rejects.toThrow(/^resource: .* delete .*\.work\.json/);
+      rmSync(join(cluster.folder, "shop", ".work.json"));
+      await startWithout();
+      expect(await order("lamp")).toBe("aborted");
+    }));
 
   test("the last commit is repeated with a warning if it is lost while the store is stopped", () =>
     withCluster("raft", async (cluster) => {
@@ -207,6 +286,64 @@ describe("commit-coordinator", () => {
         expect(heard).toEqual([expect.stringContaining("has lost the commit")]);
       }),
   );
+
+  test.each(["a copy of its folder", "a restored backup"])(
+    "%s leaves the original's later work alone, also if it uses the same numbers",
+    (kind) =>
+      withCluster("raft", async (cluster) => {
+        const database = createFallibleDatabase();
+        cluster.install("a", ["a"], coordinator);
+        const [{ data }, copy] = [cluster.installed.a.options, join(cluster.folder, "copy")];
+        const startOn = async (folder: string) => {
+          Object.assign(cluster.installed.a.options, { data: folder });
+          await cluster.start("a");
+          return drive(cluster, "a", database);
+        };
+        let original = await startOn(data);
+        await original.transaction({ shop: "pen" });
+        const file = await cluster.backUp("a");
+        // The copy is a snapshot of a running node, so the original goes on with the same run.
+        cpSync(data, copy, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+        database.isDown = true;
+        expect(await original.transaction({ shop: "lamp" })).toMatchObject({ type: "committed" });
+        original = await startOn(data);
+        expect(await original.transaction({ shop: "sofa" })).toMatchObject({ type: "committed" });
+        database.isDown = false;
+
+        await cluster.stopAll();
+        if (kind === "a restored backup") await cluster.restore(["a"], coordinator, file);
+        else await startOn(copy);
+        const { transaction, recover, heard } = drive(cluster, "a", database);
+        for (const shop of ["unicorn", "desk"]) await transaction({ shop });
+        await expect(recover()).rejects.toThrow(database.nameOf("lamp"));
+        expect([database.listPrepared(), heard.length]).toEqual([["lamp", "sofa"], 2]);
+
+        await (await startOn(data)).recover();
+        expect(database.done.toSorted()).toEqual(["desk", "lamp", "pen", "sofa"]);
+      }),
+  );
+
+  test("old runs are forgotten, but not while one of their transactions is unfinished", () => {
+    const [state, { apply }] = [coordinator.initial(), coordinator];
+    let runs = 0;
+    const beginInNewRun = (): number => {
+      const nonce = (++runs).toString(16).padStart(16, "0");
+      const begun = apply.begin(state, { type: "begin", participants: ["p"], patience: 1, nonce });
+      return Reflect.get(begun, "transaction");
+    };
+    const end = (transaction: number): void => {
+      apply.abort(state, { type: "abort", transaction });
+      apply.acknowledge(state, { type: "acknowledge", transaction, participant: "p" });
+    };
+    const unfinished = beginInNewRun();
+    const findRuns = () => apply.identity(state, { type: "identity", transaction: unfinished });
+    for (let i = 0; i < 2 * REMEMBERED_RUNS.value; i++) end(beginInNewRun());
+    expect(findRuns()).toMatchObject({ runs: [{ id: "00000001" }] });
+    end(unfinished);
+    beginInNewRun();
+    expect(findRuns()).toMatchObject({ runs: [] });
+    expect(state.identity?.runs).toHaveLength(REMEMBERED_RUNS.value + 2);
+  });
 
   test("an outcome is right or forgotten, however many transactions abort", () => {
     const [state, { apply }] = [coordinator.initial(), coordinator];
