@@ -204,7 +204,9 @@ test.each(sampleEvenly<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]], 1
     await eventually(orders).toEqual(["1.1.commit", expect.stringMatching(/commit$/)]);
 
     // A retry charges nothing: ann has paid for one lamp and one sofa.
-    await buy("lamp");
+    const retry = buy("lamp");
+    if (lost.includes("till")) await expect(retry).rejects.toMatchObject({ outcome: "unknown" });
+    else expect(await retry).toEqual({ type: "committed" });
     await eventually(balanceOfAnn).toBe("40");
   },
 );
