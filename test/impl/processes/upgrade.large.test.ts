@@ -86,6 +86,8 @@ test("multi-leader's anti-entropy repairs in both directions during a rolling up
     const result = await nodes[id].get({ key });
     return result.type === "values" ? result.values.join() : undefined;
   };
+  // A new node serves alone only after it has met all its peers, which its first answer shows.
+  for (const id of NODES) await read(id, "any");
   const waitForRepair = (id: string, key: string) =>
     until(`${id} has ${key}`, async () => (await read(id, key)) === key, 20_000);
   /** The node stops afterwards, so that its broadcast is lost. */
