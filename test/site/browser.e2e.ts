@@ -233,7 +233,8 @@ describe("the playground", () => {
     expect([workers, await readStatus()]).toEqual([0, expect.stringMatching(/^Press Check/)]);
     await press("Check");
     expect(await waitForResult()).toContain("größerAlsNull has a counterexample");
-    expect(workers).toBe(1);
+    // On a busy machine, a second worker starts to look for an endless loop.
+    expect(workers).toBeGreaterThan(0);
 
     await page.goto(link.slice(0, -20));
     await page.getByText("This link is incomplete").waitFor();

@@ -153,7 +153,7 @@ test("the edits of a shared spec stay within reach, and its link says that there
   await page.goto(link);
   await page.getByText("This spec came from a link").waitFor();
   await typeSpec(`// My edit\n${BOOKING}`);
-  expect(page.url()).not.toContain("#spec=");
+  await expect.poll(() => page.url()).not.toContain("#spec=");
 
   await page.locator("#limits .header-anchor").click();
   await page.reload();
