@@ -9,7 +9,7 @@ import type { SymbolicTuning } from "../engines/symbolic/tuning.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ReductionReport, Result, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
-import { createWorkerPool, importTranslator } from "./node-features.ts";
+import { createWorkerPool, importInliner, importTranslator } from "./node-features.ts";
 
 /** A search that is ready to run, and facts about it that go into the result. */
 export interface Engine {
@@ -36,6 +36,7 @@ export type EngineOptions = CheckOptions & {
 const buildTuning = async (overrides?: Partial<Tuning>): Promise<Tuning> => ({
   ...DEFAULT_TUNING,
   translation: await importTranslator(),
+  inlining: await importInliner(),
   ...overrides,
 });
 

@@ -3,6 +3,7 @@
 // node-features.browser.ts instead.
 
 import type { ClusterOutcome } from "../engines/cluster/coordinator.ts";
+import type { InliningOptions } from "../engines/compiled/memo/inlined-functions.ts";
 import type { TranslationOptions } from "../engines/compiled/memo/translation.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { buildAssumptions } from "../loader/build-assumptions.ts";
@@ -75,6 +76,10 @@ export const findCapturedConstants = async (
 /** The translator reads what a spec's functions capture through Node's inspector. */
 export const importTranslator = (): Promise<TranslationOptions | undefined> =>
   import("../engines/translation/translator.ts");
+
+/** So does the inliner. */
+export const importInliner = (): Promise<InliningOptions | undefined> =>
+  import("../engines/inlining/inliner.ts");
 
 /** The symbolic engine reads what a spec's functions capture through Node's inspector. */
 export const importSymbolicEngine = (): Promise<

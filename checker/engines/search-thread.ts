@@ -14,6 +14,7 @@ import type {
   WorkerTask,
 } from "./compiled/threads/workers/messages.ts";
 import { deserializeMemory } from "./compiled/threads/workers/messages.ts";
+import { createInlining } from "./inlining/inliner.ts";
 import { rebuildModel } from "./rebuild-model.ts";
 import { createTranslator } from "./translation/translator.ts";
 
@@ -27,6 +28,7 @@ const build = async (): Promise<SearchWorker | undefined> => {
     return new SearchWorker(await rebuildModel(task, stamp), {
       ...DEFAULT_TUNING,
       translation: { createTranslator },
+      inlining: { createInlining },
     });
   } catch (error) {
     send({ kind: "unbuilt", message: getMessage(error) });

@@ -21,6 +21,7 @@ import { Stepper } from "../compiled/search/stepper.ts";
 import { TraceReader } from "../compiled/search/trace-reader.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
+import { createInlining } from "../inlining/inliner.ts";
 import { createTranslator } from "../translation/translator.ts";
 import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.ts";
 
@@ -35,7 +36,11 @@ export class Expander {
 
   constructor(
     declared: Model,
-    tuning: Tuning = { ...DEFAULT_TUNING, translation: { createTranslator } },
+    tuning: Tuning = {
+      ...DEFAULT_TUNING,
+      translation: { createTranslator },
+      inlining: { createInlining },
+    },
   ) {
     const model = convertRefinementsToSteps(declared);
     const context = {

@@ -49,6 +49,10 @@ export class CostMeter {
   diagrams: { readonly nodes: number; readonly bytes: number } | undefined;
   /** If it has no diagrams: the reason, where one is known. */
   whyNotTranslated: string | undefined;
+  /** The counts of its inlined code, if it has any. */
+  inlined: { readonly runs: number; readonly bails: number } | undefined;
+  /** If it was to be inlined and is not: the reason. */
+  whyNotInlined: string | undefined;
   /** If it has no memo: the reason, unless that is the number of its paths. */
   whyNotMemoized: string | undefined;
   /** How to write it so that its memo has fewer paths, where a way is known. */

@@ -30,6 +30,7 @@ import {
   withoutAudits,
 } from "../compiled/summary.ts";
 import { EAGER_POOL, InProcessPool } from "../compiled/threads/in-process-pool.ts";
+import { INLINED, listInlined } from "../inlining/inlined-search.ts";
 import { createRandomSpec } from "./random-guards.ts";
 import { listTranslated, TRANSLATED, TRANSLATED_IN_WASM } from "./translated-search.ts";
 
@@ -185,8 +186,9 @@ describe.for([false, true])(
       createSearch: (model: Model) => Search,
       form: "single" | "repeated" = "single",
       tookPath: (search: Search) => boolean = () => true,
+      toTranslate = ["promote", "greet", "random: short"],
     ): void => {
-      const untranslated = new Set(["promote", "greet", "random: short"]);
+      const untranslated = new Set(toTranslate);
       let isPathTaken = false;
       const isEnough = () => isPathTaken && untranslated.size === 0;
       for (const n of listSeedsUntil(isLarge ? seedCount(2) : 2, isEnough)) {
@@ -212,6 +214,15 @@ describe.for([false, true])(
         (model) => createCompiledSearch(withoutAudits(model), TRANSLATED_IN_WASM),
         "repeated",
         (search) => search.batched!() > search.states / 2,
+      );
+    });
+
+    test.skipIf(symmetry)("and so does an inlined search", () => {
+      expectSameResults(
+        (model) => createCompiledSearch(withoutAudits(model), INLINED),
+        "single",
+        (search) => listInlined(search).length >= 3,
+        [],
       );
     });
 
