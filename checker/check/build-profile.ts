@@ -135,7 +135,11 @@ const buildProfileEntry = (model: Model, cost: Cost): NonNullable<Result["profil
     ways: learnt,
     remembered: isRemembered,
   };
-  if (diagrams) return { ...entry, diagramNodes: diagrams.nodes };
+  const { inlined, whyNotInlined } = cost;
+  if (inlined && inlined.runs > 0) return { ...entry, inlinedRuns: inlined.runs };
+  const notInlined = whyNotInlined &&
+    isAboutAuthorsCode(model, of, whyNotInlined) && { whyNotInlined };
+  if (diagrams) return { ...entry, diagramNodes: diagrams.nodes, ...notInlined };
   if (isRemembered && learnt < MIN_PATHS_TO_EXPLAIN) return entry;
   return {
     ...entry,
@@ -143,6 +147,7 @@ const buildProfileEntry = (model: Model, cost: Cost): NonNullable<Result["profil
       isAboutAuthorsCode(model, of, whyNotTranslated) && { whyNotTranslated }),
     ...(whyNotMemoized && { whyNotMemoized }),
     ...(memoAdvice && isAboutAuthorsCode(model, of, memoAdvice) && { memoAdvice }),
+    ...notInlined,
   };
 };
 
@@ -169,7 +174,7 @@ export const divideTime = (
   { reductionProof, safety, liveness }: StageSeconds,
 ): NonNullable<Result["time"]> => {
   const measured = (times.learningMs + times.crossChecksMs + times.symmetryProofsMs) / 1_000;
-  const estimated = (times.directRunsMs + times.representativesMs) / 1_000;
+  const estimated = (times.directRunsMs + times.inlinedRunsMs + times.representativesMs) / 1_000;
   // An estimate from samples can exceed the time that is left.
   const left = Math.max(0, safety - measured);
   const scale = estimated > left ? left / estimated : 1;
@@ -177,6 +182,7 @@ export const divideTime = (
     search: round(Math.max(0, left - estimated)),
     learning: round(times.learningMs / 1_000),
     directRuns: round((scale * times.directRunsMs) / 1_000),
+    inlinedRuns: round((scale * times.inlinedRunsMs) / 1_000),
     crossChecks: round(times.crossChecksMs / 1_000),
     symmetryProofs: round(times.symmetryProofsMs / 1_000),
     representatives: round((scale * times.representativesMs) / 1_000),

@@ -36,7 +36,7 @@ export type EngineOptions = CheckOptions & {
 const buildTuning = async (overrides?: Partial<Tuning>): Promise<Tuning> => ({
   ...DEFAULT_TUNING,
   translation: await importTranslator(),
-  inlining: await importInliner(),
+  inlining: { importInliner },
   ...overrides,
 });
 

@@ -78,7 +78,7 @@ export const importTranslator = (): Promise<TranslationOptions | undefined> =>
   import("../engines/translation/translator.ts");
 
 /** So does the inliner. */
-export const importInliner = (): Promise<InliningOptions | undefined> =>
+export const importInliner: InliningOptions["importInliner"] = () =>
   import("../engines/inlining/inliner.ts");
 
 /** The symbolic engine reads what a spec's functions capture through Node's inspector. */

@@ -36,6 +36,8 @@ export class Stopwatch {
 
 /** Direct runs are too frequent to time them all, so only one in this many is timed. */
 const TIME_ONE_IN = 64;
+/** Inlined runs are shorter still. This is a prime, so that the samples do not follow a loop. */
+const TIME_INLINED_ONE_IN = 251;
 
 /** The costs of one action or property: its traced runs, its direct runs, and its memo's memory. */
 export class CostMeter {
@@ -43,6 +45,7 @@ export class CostMeter {
   readonly of: string;
   readonly tracedRuns = new Stopwatch();
   readonly directRuns = new Stopwatch();
+  readonly inlinedRuns = new Stopwatch();
   readonly translating = new Stopwatch();
   readonly givenUp = new GivenUp();
   /** The size of its decision diagrams, if it is translated. */
@@ -62,6 +65,7 @@ export class CostMeter {
   /** The estimated size of its decision trees. */
   bytes = 0;
   #directRunCount = 0;
+  #inlinedRunCount = 0;
   /** The time of the translations that `tracedRuns` does not include. */
   #separateTranslationsMs = 0;
   readonly #createdAtMs = realClock.now();
@@ -72,7 +76,8 @@ export class CostMeter {
 
   /** Includes the proofs and cross-checks of its paths. */
   get milliseconds(): number {
-    return this.tracedRuns.totalMs + this.directRuns.ownMs + this.#separateTranslationsMs;
+    const runsMs = this.directRuns.ownMs + this.inlinedRuns.ownMs;
+    return this.tracedRuns.totalMs + runsMs + this.#separateTranslationsMs;
   }
 
   /** The share of the search's time so far that its traced runs have taken. */
@@ -80,9 +85,9 @@ export class CostMeter {
     return this.tracedRuns.totalMs / (realClock.now() - this.#createdAtMs);
   }
 
-  /** Whether it never had to be run directly. */
+  /** Whether it never had to be run directly, or as inlined code. */
   get isRemembered(): boolean {
-    return this.#directRunCount === 0;
+    return this.#directRunCount + this.#inlinedRunCount === 0;
   }
 
   timeTracedRun<T>(run: () => T): T {
@@ -102,5 +107,15 @@ export class CostMeter {
   timeDirectRun<T>(run: () => T): T {
     const isSampled = ++this.#directRunCount % TIME_ONE_IN === 0;
     return isSampled ? this.directRuns.time(run, TIME_ONE_IN) : run();
+  }
+
+  timeInlinedRun<A, T>(run: (input?: A) => T, input?: A): T {
+    const isSampled = ++this.#inlinedRunCount % TIME_INLINED_ONE_IN === 0;
+    return isSampled ? this.#timeInlinedSample(run, input) : run(input);
+  }
+
+  /** This is not part of `timeInlinedRun`, where its closure would cost an allocation in every call. */
+  #timeInlinedSample<A, T>(run: (input?: A) => T, input?: A): T {
+    return this.inlinedRuns.time(() => run(input), TIME_INLINED_ONE_IN);
   }
 }

@@ -2,8 +2,9 @@
 // they do not spend seconds on learning the same lesson. It never goes the other way: a worker has
 // seen fewer states, and may give up a memo that has long paid for itself in the main thread.
 
-const SLOTS = { memo: 0, translation: 1 } as const;
-const SLOT_COUNT = 2;
+/** `memoForNow` is set while the memos rest. The others are never taken back. */
+const SLOTS = { memo: 0, translation: 1, memoForNow: 2 } as const;
+const SLOT_COUNT = 3;
 
 /** What was given up for one action or property. */
 export class GivenUp {
@@ -12,7 +13,11 @@ export class GivenUp {
   ofMainThread: Uint8Array | undefined;
 
   add(what: keyof typeof SLOTS): void {
-    this.own[SLOTS[what]] = 1;
+    this.set(what, true);
+  }
+
+  set(what: keyof typeof SLOTS, isGivenUp: boolean): void {
+    this.own[SLOTS[what]] = Number(isGivenUp);
   }
 
   byMainThread(what: keyof typeof SLOTS): boolean {

@@ -7,7 +7,7 @@ import { UNCOMPARED } from "../compiled/summary.ts";
 /** Nothing is cross-checked, so a fault of the inliner shows in the search's results. */
 export const INLINED: Tuning = {
   ...UNCOMPARED,
-  inlining: { createInlining, shouldRest: () => true },
+  inlining: { createInlining, shouldRest: () => true, fromRuns: 0, skipsSamples: true },
 };
 
 /** Names the actions and properties whose inlined code has answered at least once. */
