@@ -9,17 +9,12 @@ import { types } from "node:util";
 import { isPureBuiltIn } from "../../../loader/captures/allow-list.ts";
 import { ClosureReader, type SpecFunction } from "../../../loader/captures/closures.ts";
 import { readHidden } from "../../../loader/captures/inspector.ts";
+import { isDomain, isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { isNative, listBuiltIns } from "../../../loader/digest/built-ins.ts";
 import { isModule } from "../../../loader/exported-instances.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 
-/** Bundlers call this to keep the names of functions. It changes only the new function. */
-const NAMING_HELPER = /^__name\d*$/;
-
 const isObject = (value: unknown): value is object => Object(value) === value;
-
-const isDomain = (value: object): boolean =>
-  !types.isProxy(value) && Object.hasOwn(value, "nameOf") && Object.hasOwn(value, "kind");
 
 /** A global or sticky regular expression changes when it is used. */
 const remembersPosition = (value: object): boolean =>
@@ -104,7 +99,7 @@ export class SideEffectCheck {
     for (const name of syntax.functionTables)
       if (!isFunctionTable(captured.get(name))) return `${name}[...]()`;
     return syntax.capturedPaths.flatMap(([name, ...path]) =>
-      NAMING_HELPER.test(name) || name === "console" ? [] : this.#follow(captured.get(name), path),
+      isNamingHelper(name) || name === "console" ? [] : this.#follow(captured.get(name), path),
     );
   }
 

@@ -1,0 +1,98 @@
+// Emits tests, and joins the values of several branches into one.
+import type { Code } from "./code-writer.ts";
+import type { Emitter } from "./emitter.ts";
+import { refuse } from "./refusals.ts";
+import {
+  type Condition,
+  isBoolean,
+  isOwnObject,
+  isPrimitiveValue,
+  type StatePart,
+  UNKNOWN,
+  type Value,
+} from "./values.ts";
+
+export const toCondition = (out: Emitter, value: Value): Condition => {
+  if (value.kind === "computed" || value.kind === "unknown") return out.toCode(value);
+  return value.kind !== "constant" || Boolean(value.value);
+};
+
+export const isNullish = (out: Emitter, value: Value): Condition => {
+  if (value.kind === "constant") return value.value === undefined || value.value === null;
+  if (value.kind !== "computed" && value.kind !== "unknown") return false;
+  if (isBoolean(value) || isOwnObject(value)) return false;
+  const code = out.toCode(value);
+  return `(${code} === undefined || ${code} === null)`;
+};
+
+/** `test ? ifTrue() : ifFalse()` */
+export const choose = (
+  out: Emitter,
+  test: Condition,
+  ifTrue: () => Value,
+  ifFalse: () => Value,
+): Value => {
+  if (typeof test === "boolean") return test ? ifTrue() : ifFalse();
+  const join = new Join(out);
+  out.emit(`if (${test}) {`);
+  out.emitBranch(() => join.add(ifTrue()));
+  out.emit("} else {");
+  out.emitBranch(() => join.add(ifFalse()));
+  out.emit("}");
+  return join.end();
+};
+
+/** A value that comes from one of several branches. */
+export class Join {
+  readonly #out: Emitter;
+  readonly #variable: string;
+  /** Each has an empty block at the end of its branch, which `end` fills with an assignment. */
+  readonly #arms: { readonly code: Code; readonly value: Value }[] = [];
+
+  constructor(out: Emitter) {
+    this.#out = out;
+    this.#variable = out.declareVariable("undefined");
+  }
+
+  /** Says that the branch that is being emitted gives this value. */
+  add(value: Value): void {
+    if (value.kind === "part") this.#out.use(value, false);
+    const code: Code = [];
+    this.#out.code.push(code);
+    this.#arms.push({ code, value });
+  }
+
+  end(): Value {
+    const values = this.#arms.map(({ value }) => value);
+    const first = values[0] ?? refuse("no branch gives a value");
+    const isFirst = (one: Value) =>
+      one.kind === "constant" && first.kind === "constant" && Object.is(one.value, first.value);
+    if (values.every(isFirst)) return first;
+    if (values.some(({ kind }) => kind === "unknown")) return UNKNOWN;
+    const parts = values.filter((one) => one.kind === "part");
+    // Parts of one place differ only in their index, so they need no snapshot.
+    if (parts.length === values.length && parts.every(({ place }) => place === parts[0].place)) {
+      this.#assign((value) => (value as StatePart).index);
+      const readAt = Math.min(...parts.map((part) => part.readAt));
+      return { ...parts[0], index: this.#variable, readAt };
+    }
+    this.#assign((value) => this.#out.toCode(value));
+    const type = values.every(isBoolean) ? "boolean" : "primitive";
+    return {
+      kind: "computed",
+      code: this.#variable,
+      type: values.every(isPrimitiveValue) ? type : undefined,
+      origin: values.filter((one) => one.kind === "computed").find((one) => one.origin)?.origin,
+    };
+  }
+
+  #assign(toCode: (value: Value) => string): void {
+    const out = this.#out;
+    const outer = out.code;
+    for (const { code, value } of this.#arms) {
+      out.code = code;
+      out.emitBranch(() => out.emit(`${this.#variable} = ${toCode(value)};`));
+    }
+    out.code = outer;
+  }
+}

@@ -1,0 +1,135 @@
+// Collects the statements of one inlined function, and compiles them.
+
+import type { Untyped } from "../../../model/schema/schema.ts";
+import { BOTH_STATES } from "../../compiled/state/encoding/words.ts";
+import { compileWith } from "../runtime/compile.ts";
+import { HELPERS } from "../runtime/helpers.ts";
+import { FROZEN } from "../runtime/places.ts";
+import { TooMuchCode, UnsupportedCode } from "./refusals.ts";
+import { type Computed, isNumeral } from "./values.ts";
+
+/** Statements. A nested list can still be filled, or replaced, after later ones are written. */
+export type Code = (string | Code)[];
+
+const MAX_STATEMENTS = 6_000;
+const MIN_SEPARATE_STATEMENTS = 40;
+/** The first runs of each branch of the spec are compared with the spec's own function. */
+const SAMPLES_PER_BRANCH = 4;
+
+const toText = (code: Code): string =>
+  code.map((part) => (typeof part === "string" ? part : toText(part))).join("\n");
+
+export class CodeWriter {
+  /** The block that is being written. */
+  code: Code = [];
+  /** The code sets this flag when it enters a branch that has seldom run. */
+  readonly branches = { isSampleDue: false };
+  /** It advances with each name and event, and so orders them. */
+  protected clock = 0;
+  readonly #constants = new Map<unknown, string>();
+  readonly #tables = new Map<string, string>();
+  readonly #functions: Code = [];
+  #statements = 0;
+
+  emit(line: string): void {
+    if (++this.#statements > MAX_STATEMENTS) throw new TooMuchCode("its code would be too long");
+    this.code.push(line);
+  }
+
+  createName(prefix: string): string {
+    return `${prefix}${this.clock++}`;
+  }
+
+  /** Evaluates the code now, and returns the name of its value. */
+  save(code: string): string {
+    const name = this.createName("t");
+    this.emit(`const ${name} = ${code};`);
+    return name;
+  }
+
+  /** Like `save`, but returns a value. */
+  compute(code: string, type?: Computed["type"], isFresh = false): Computed {
+    return { kind: "computed", code: this.save(code), type, isFresh };
+  }
+
+  /** Declares a variable that the code may assign, and returns its name. */
+  declareVariable(initial: string): string {
+    const name = this.createName("v");
+    this.emit(`let ${name} = ${initial};`);
+    return name;
+  }
+
+  bailIf(condition: string): void {
+    this.emit(`if (${condition}) throw BAIL;`);
+  }
+
+  /** Call this at the start of a branch that the spec has written. */
+  sampleFirstRuns(): void {
+    const samples = this.refer({ left: SAMPLES_PER_BRANCH });
+    const flag = `${this.refer(this.branches)}.isSampleDue`;
+    this.code.push(`if (${samples}.left > 0) { ${samples}.left--; ${flag} = true; }`);
+  }
+
+  /** Returns the name under which the code can refer to an object. */
+  refer(object: unknown): string {
+    if (!this.#constants.has(object)) this.#constants.set(object, `k${this.#constants.size}`);
+    return this.#constants.get(object)!;
+  }
+
+  /** Returns code for `numbers[index]`. */
+  lookUp(numbers: readonly number[], index: string): string {
+    if (isNumeral(index)) return String(numbers[Number(index)]);
+    const key = numbers.join();
+    if (!this.#tables.has(key)) this.#tables.set(key, this.refer(Int32Array.from(numbers)));
+    return this.save(`${this.#tables.get(key)}[${index}]`);
+  }
+
+  /**
+   * Emits code that runs only sometimes. If it is refused, it bails instead.
+   * @param run Returns true if the code never gets to its end. So does this method.
+   */
+  emitBranch(run: () => unknown): boolean {
+    const outer = this.code;
+    this.code = [];
+    outer.push(this.code);
+    try {
+      return run() === true;
+    } catch (error) {
+      if (!(error instanceof UnsupportedCode)) throw error;
+      outer[outer.length - 1] = "throw BAIL;";
+      return true;
+    } finally {
+      this.code = outer;
+    }
+  }
+
+  /**
+   * Emits code that needs only these variables, and returns code for its result. Long code gets its
+   * own function, because V8 compiles a whole function again when it meets a new branch.
+   */
+  emitSeparately(variables: readonly string[], run: () => string): string {
+    const outer = this.code;
+    const before = this.#statements;
+    const inner: Code = [];
+    this.code = inner;
+    const result = run();
+    this.code = outer;
+    if (this.#statements - before < MIN_SEPARATE_STATEMENTS) {
+      outer.push(inner);
+      return result;
+    }
+    const call = `${this.createName("inlined_part")}(${variables.join(", ")})`;
+    this.#functions.push(`function ${call} {`, inner, `return ${result}; }`);
+    return this.save(call);
+  }
+
+  /** Compiles the code to a function with the parameter `step`. Profiles show its name. */
+  build(name: string): (step?: object) => Untyped {
+    const constants = Array.from(this.#constants, ([value, key]) => [key, value]);
+    return compileWith(
+      { ...HELPERS, WORDS: BOTH_STATES, FROZEN, ...Object.fromEntries(constants) },
+      `${toText(this.#functions)}
+      return function inlined_${name.replace(/\W/g, "_")}(step) {\n${toText(this.code)}\n};`,
+    );
+  }
+}

@@ -1,0 +1,162 @@
+// The methods that take a callback. Each becomes a loop with the body of the callback inside.
+import { choose, toCondition } from "../emit/branches.ts";
+import type { Emitter } from "../emit/emitter.ts";
+import { createArray, pushItem, toNamed } from "../emit/objects.ts";
+import { refuse } from "../emit/refusals.ts";
+import {
+  type Computed,
+  type Constant,
+  isBoolean,
+  toPrimitive,
+  UNDEFINED,
+  type Value,
+} from "../emit/values.ts";
+import { forEachItem, type Visit, type Visitor } from "./loops.ts";
+
+interface CallbackCall {
+  readonly name: string;
+  readonly list: Value;
+  readonly callback: Value;
+  /** The second argument of `reduce`. */
+  readonly initial: Value | undefined;
+}
+
+const callPredicate = (out: Emitter, { list, callback }: CallbackCall, visit: Visit): string => {
+  const { item, index, isSet } = visit;
+  // Whether the callback gets more arguments is known only at run time.
+  if (typeof isSet === "string" && out.countParameters(callback) > 1) out.bailIf(isSet);
+  const answer = out.call(callback, isSet === true ? [item] : [item, index, list]);
+  if (isSet && !isBoolean(answer))
+    out.bailIf(`${isSet} && typeof ${out.toCode(answer)} !== "boolean"`);
+  return String(toCondition(out, answer));
+};
+
+/** Emits a loop that runs some code for each item whose answer is `wanted`. */
+const forEachMatch = (out: Emitter, call: CallbackCall, wanted: boolean, then: Visitor): void =>
+  forEachItem(out, call.list, call.name, (visit) => {
+    out.emit(`if (${wanted ? "" : "!"}${callPredicate(out, call, visit)}) {`);
+    then(visit);
+    out.emit("}");
+  });
+
+const emitQuantifier = (out: Emitter, call: CallbackCall): Value => {
+  const decisive = call.name === "some";
+  const result = out.declareVariable(String(!decisive));
+  forEachMatch(out, call, decisive, ({ label }) =>
+    out.emit(`${result} = ${decisive}; break ${label};`),
+  );
+  return { kind: "computed", code: result, type: "boolean" };
+};
+
+const emitCount = (out: Emitter, call: CallbackCall): Value => {
+  const count = out.declareVariable("0");
+  forEachMatch(out, call, true, () => out.emit(`${count}++;`));
+  return toPrimitive(count);
+};
+
+const emitFind = (out: Emitter, call: CallbackCall): Value => {
+  const isIndex = call.name.endsWith("Index");
+  const result = out.declareVariable(isIndex ? "-1" : "undefined");
+  let origin: Computed["origin"];
+  forEachMatch(out, call, true, ({ item, index, label }) => {
+    if (item.kind === "computed") origin = item.origin;
+    out.emit(`${result} = ${out.toCode(isIndex ? index : item)}; break ${label};`);
+  });
+  return isIndex ? toPrimitive(result) : { kind: "computed", code: result, origin };
+};
+
+const emitFilter = (out: Emitter, call: CallbackCall): Value => {
+  const array = createArray(out);
+  forEachMatch(out, call, true, ({ item }) => pushItem(out, array, item));
+  return array;
+};
+
+const emitMap = (out: Emitter, { name, list, callback }: CallbackCall): Value => {
+  const array = createArray(out);
+  forEachItem(out, list, name, ({ item, index }) => {
+    const code = out.toCode(out.call(callback, [item, index, list]));
+    const push = `${array.code}.push`;
+    if (name === "map") out.emit(`${push}(${code});`);
+    else {
+      // `flatMap` reads an array by its indices, even if it has an iterator of its own.
+      out.emit(`if (Array.isArray(${code})) ${push}(...${code}); else ${push}(${code});`);
+    }
+  });
+  return array;
+};
+
+const emitForEach = (out: Emitter, { name, list, callback }: CallbackCall): Value => {
+  forEachItem(out, list, name, ({ item, index, isSet }) => {
+    out.call(callback, [item, isSet === true ? item : index, list]);
+  });
+  return UNDEFINED;
+};
+
+const emitReduce = (out: Emitter, { name, list, callback, initial }: CallbackCall): Value => {
+  const result = out.declareVariable(out.toCode(initial ?? UNDEFINED));
+  const hasStarted = out.declareVariable(String(initial !== undefined));
+  forEachItem(out, list, name, ({ item, index }) => {
+    const next = choose(
+      out,
+      initial !== undefined || hasStarted,
+      () => out.call(callback, [out.compute(result), item, index, list]),
+      () => item,
+    );
+    out.emit(`${result} = ${out.toCode(next)}; ${hasStarted} = true;`);
+  });
+  out.bailIf(`!${hasStarted}`);
+  return { kind: "computed", code: result };
+};
+
+const EMITTERS: Readonly<Record<string, (out: Emitter, call: CallbackCall) => Value>> = {
+  some: emitQuantifier,
+  every: emitQuantifier,
+  count: emitCount,
+  find: emitFind,
+  findIndex: emitFind,
+  findLast: emitFind,
+  findLastIndex: emitFind,
+  filter: emitFilter,
+  map: emitMap,
+  flatMap: emitMap,
+  forEach: emitForEach,
+  reduce: emitReduce,
+};
+
+export const takesCallback = (name: string): boolean => Object.hasOwn(EMITTERS, name);
+
+const toCall = (
+  out: Emitter,
+  target: Value,
+  name: string,
+  args: readonly Value[],
+): CallbackCall => {
+  const [callback = UNDEFINED, initial] = args;
+  if (args.length > (name === "reduce" ? 2 : 1)) refuse(`${name} is given a value for this`);
+  // An array rejects any other callback even if it is empty.
+  if (callback.kind !== "lambda" && typeof (callback as Constant).value !== "function")
+    refuse(`the callback of ${name} is not a known function`);
+  return { name, list: toNamed(out, target), callback, initial };
+};
+
+export const callWithCallback = (
+  out: Emitter,
+  target: Value,
+  name: string,
+  args: readonly Value[],
+): Value => EMITTERS[name](out, toCall(out, target, name, args));
+
+/** `list.filter(callback).length`, without the array. */
+export const countMatches = (out: Emitter, list: Value, callback: Value): Value =>
+  emitCount(out, toCall(out, list, "filter", [callback]));
+
+/** Sorts an array that the function has made. */
+export const emitSort = (out: Emitter, array: string, compare: Value | undefined): void => {
+  if (compare === undefined) return out.emit(`${array}.sort();`);
+  if (compare.kind === "computed") refuse("the comparison of sort is not a known function");
+  const names = [out.createName("a"), out.createName("b")];
+  const args = names.map((code): Value => ({ kind: "computed", code }));
+  out.emit(`if (${array}.length > 1) ${array}.sort((${names.join(", ")}) => {`);
+  out.emitRepeated(() => out.emit(`return ${out.toCode(out.call(compare, args))};`));
+  out.emit("});");
+};

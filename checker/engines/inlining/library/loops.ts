@@ -1,0 +1,78 @@
+// Emits the loops of `for...of`, of spreads, and of methods such as `some`.
+import type { Emitter } from "../emit/emitter.ts";
+import { createArray, pushItem } from "../emit/objects.ts";
+import {
+  type Computed,
+  type Condition,
+  constant,
+  isStatic,
+  toArrayLiteral,
+  toPrimitive,
+  type Value,
+} from "../emit/values.ts";
+import { isPlainArray } from "../runtime/twins.ts";
+import { type LoopPurpose, toSequence } from "./sequences.ts";
+
+/** A shorter array of functions, domains or parts of the state gets one copy of the body for each. */
+const MAX_UNROLLED_ITEMS = 64;
+
+export interface Visit {
+  readonly item: Value;
+  readonly index: Value;
+  /** The label that a `break` needs to leave the loop. */
+  readonly label: string;
+  readonly isSet: Condition;
+}
+
+export type Visitor = (visit: Visit) => void;
+
+/** Returns the items of an array that cannot exist at run time. */
+const findStaticItems = (value: Value): Value[] | undefined => {
+  const isShort =
+    value.kind === "constant" &&
+    isPlainArray(value.value) &&
+    value.value.length < MAX_UNROLLED_ITEMS;
+  const list = isShort ? toArrayLiteral(value.value.map(constant)) : value;
+  const isStaticList = list.kind === "literal" && list.isArray && isStatic(list);
+  return isStaticList ? [...list.fields.values()] : undefined;
+};
+
+export const forEachItem = (
+  out: Emitter,
+  value: Value,
+  purpose: LoopPurpose,
+  visit: Visitor,
+): void => {
+  const label = out.createName("L");
+  const isBackward = purpose.startsWith("findLast");
+  const items = purpose === "count" ? undefined : findStaticItems(value);
+  if (items !== undefined) {
+    const visits = items.map((item, i) => ({ item, index: constant(i), label, isSet: false }));
+    out.emit(`${label}: {`);
+    for (const one of isBackward ? visits.reverse() : visits) visit(one);
+    return out.emit("}");
+  }
+  const { readLength, readItem, isSet } = toSequence(out, value, purpose);
+  const index = out.createName("i");
+  // `for...of` reads the length before each item, and a method reads it once.
+  const length = purpose === "for" ? undefined : readLength();
+  const head = isBackward
+    ? `${length} - 1; ${index} >= 0; ${index}--`
+    : `0; ${length === undefined ? "" : `${index} < ${length}`}; ${index}++`;
+  out.emit(`${label}: for (let ${index} = ${head}) {`);
+  out.emitRepeated(() => {
+    const { changes, stateWrites } = out;
+    if (length === undefined) out.emit(`if (${index} >= ${readLength()}) break;`);
+    visit({ item: readItem(index), index: toPrimitive(index), label, isSet });
+    const mayHaveShrunk = changes !== out.changes || stateWrites !== out.stateWrites;
+    if (length !== undefined && mayHaveShrunk) out.bailIf(`${readLength()} < ${length}`);
+  });
+  out.emit("}");
+};
+
+/** `[...value]` */
+export const toOwnArray = (out: Emitter, value: Value, purpose = "spread"): Computed => {
+  const list = createArray(out);
+  forEachItem(out, value, purpose, ({ item }) => pushItem(out, list, item));
+  return list;
+};
