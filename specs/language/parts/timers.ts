@@ -70,7 +70,7 @@ export const timers = <T extends Timers>(
       throw new StepError(`unknown timer "${String(name)}"; ${suggestion(String(name), Object.keys(declared), "timers")}`);
     if ((declared[name].each === undefined) !== (key === undefined))
       throw new StepError(`the timer ${name} ${key === undefined ? "needs a key" : "takes no key"}.`);
-    return key === undefined ? [clock, name] : [clock[name], key];
+    return declared[name].each === undefined ? [clock, name] : [clock[name], key];
   };
   const get = (clock: Untyped, name: string, key: unknown): Ticks => {
     const [holder, member] = locate(clock, name, key);

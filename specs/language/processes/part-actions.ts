@@ -81,8 +81,8 @@ const listStepRequests = (
   const evaluate = (args: Untyped, grantsAll: boolean) => {
     const granted: unknown[][] = [];
     const denied: unknown[][] = [];
-    const { [SELF]: _, ...choices } = args;
-    const me = createContext(process, state, args, choices, {
+    const members = { choices: Object.keys(args).filter((name) => name !== SELF) };
+    const me = createContext(process, state, args, members, {
       effect,
       intercept: (called, call, run) => {
         const result = run();

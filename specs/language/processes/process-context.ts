@@ -1,4 +1,7 @@
 // Builds `me`, through which a step reaches its id, its choices, its locals and the parts.
+//
+// The checker's inliner reads this file and process.ts as it reads a spec, so that `me.seen` becomes a read of a few bits. What a
+// step runs through must therefore stay within the JavaScript that it knows: see checker/engines/inlining/proxies.ts.
 
 import { INSPECT } from "../inspect.ts";
 import { suggestion } from "../nearest.ts";
@@ -67,10 +70,16 @@ export const listClients = (
     )
     .filter(({ id }) => id !== undefined);
 
-export const createClient = (scope: ProcessScope, part: string, args: Untyped): Client => {
+export const createClient = (
+  scope: ProcessScope,
+  part: string,
+  args: Untyped,
+  previewCalls?: Client["previewCalls"],
+): Client => {
   const id = findClientId(scope, scope.parts[part], args[SELF]);
   return {
     process: scope.name,
+    ...(previewCalls !== undefined && { previewCalls }),
     is: (owner) => id !== undefined && owner === id,
     id: () => {
       if (id !== undefined) return id;
@@ -89,35 +98,40 @@ interface ContextOptions {
   readonly intercept?: (part: string, call: PartCall, run: () => unknown) => unknown;
 }
 
+const NO_OPTIONS: ContextOptions = {};
+
+/** The members of `me` that only one step has. */
+export interface StepMembers {
+  /** The names of the arguments that it shows. */
+  readonly choices: readonly string[];
+  /** Only an effect has this. */
+  readonly goto?: (target: string) => void;
+}
+
+export const NO_MEMBERS: StepMembers = { choices: [] };
+
 /** The target of the proxy that steps get as `me`. */
-class StepContext {
+interface StepContext {
   readonly scope: ProcessScope;
   readonly state: Untyped;
   readonly args: Untyped;
-  readonly members: Untyped;
+  readonly members: StepMembers;
   readonly options: ContextOptions;
-
-  constructor(scope: ProcessScope, state: Untyped, args: Untyped, members: Untyped, options: ContextOptions) {
-    this.scope = scope;
-    this.state = state;
-    this.args = args;
-    this.members = members;
-    this.options = options;
-  }
-
-  /** Node looks this method up on the target, and calls it on the proxy. */
-  [INSPECT](this: { readonly [DATA]: Untyped }): Untyped {
-    return this[DATA];
-  }
+  readonly [INSPECT]: typeof inspectContext;
 }
 
-const listNames = ({ scope: { each, locals, parts }, members }: StepContext): string[] => [
+/** Node looks this function up on the target, and calls it on the proxy. */
+function inspectContext(this: { readonly [DATA]: Untyped }): Untyped {
+  return this[DATA];
+}
+
+const listNames = ({ scope: { each, locals, parts }, members: { choices, goto } }: StepContext): string[] => [
   ...(each === undefined ? [] : ["id"]),
-  ...Object.keys({ ...members, ...locals, ...parts }),
+  ...new Set([...choices, ...(goto === undefined ? [] : ["goto"]), ...Object.keys(locals), ...Object.keys(parts)]),
 ];
 
 const isUnset = ({ scope, state, args, members }: StepContext, key: string): boolean =>
-  !Object.hasOwn(members, key) &&
+  !members.choices.includes(key) &&
   Object.hasOwn(scope.locals, key) &&
   canBeUnset(scope.locals[key]) &&
   getFrame(scope, state, args)[key] === null;
@@ -135,9 +149,10 @@ const collectData = (context: StepContext): Untyped =>
 
 const getMember = (context: StepContext, key: string | symbol): unknown => {
   const { scope, state, args, members } = context;
-  if (key === INSPECT) return context[INSPECT];
+  if (key === INSPECT) return inspectContext;
   if (typeof key === "symbol") return key === DATA ? collectData(context) : undefined;
-  if (Object.hasOwn(members, key)) return members[key];
+  if (members.choices.includes(key)) return args[key];
+  if (key === "goto" && members.goto !== undefined) return members.goto;
   if (key === "id" && scope.each !== undefined) return args[SELF];
   if (Object.hasOwn(scope.parts, key)) return openPart(context, key);
   if (!Object.hasOwn(scope.locals, key)) {
@@ -157,10 +172,9 @@ const getMember = (context: StepContext, key: string | symbol): unknown => {
 const openPart = (context: StepContext, part: string): Untyped => {
   const { scope, state, args } = context;
   const { effect, intercept } = context.options;
-  const client = createClient(scope, part, args);
-  if (effect !== undefined) client.previewCalls = () => previewCalls(context, part);
+  const client = createClient(scope, part, args, effect === undefined ? undefined : () => previewCalls(context, part));
   const { reads, writes } = scope.parts[part].open(state[part], client);
-  const operations: Untyped = Object.assign({}, reads, writes);
+  const operations: Untyped = { ...(reads as object), ...(writes as object) };
   if (intercept === undefined) return operations;
   for (const [name, operation] of Object.entries(operations)) {
     if (typeof operation === "function")
@@ -207,14 +221,11 @@ const CONTEXT_HANDLER: ProxyHandler<StepContext> = {
   },
 };
 
-/**
- * Creates `me` for one call of a guard or effect. It reads the state lazily, so that a step depends only on what it uses.
- * `members` has the step's choices, and `goto` in an effect.
- */
+/** Creates `me` for one call of a guard or effect. It reads the state lazily, so that a step depends only on what it uses. */
 export const createContext = (
   scope: ProcessScope,
   state: Untyped,
   args: Untyped,
-  members: Untyped,
-  options: ContextOptions = {},
-): Untyped => new Proxy(new StepContext(scope, state, args, members, options), CONTEXT_HANDLER);
+  members: StepMembers,
+  options: ContextOptions = NO_OPTIONS,
+): Untyped => new Proxy({ scope, state, args, members, options, [INSPECT]: inspectContext }, CONTEXT_HANDLER);

@@ -17,6 +17,7 @@ import {
   createContext,
   findClientId,
   getFrame,
+  NO_MEMBERS,
   type ProcessScope,
   startsEmpty,
   type Untyped,
@@ -218,16 +219,16 @@ const createStepAction = (process: Process, label: string, following: string | u
   };
 };
 
-const pick = (args: Untyped, names: readonly string[]): Untyped => Object.fromEntries(names.map((name) => [name, args[name]]));
-
 const compileGuard = (process: Process, label: string, choices: readonly string[], { guard, effect }: Callbacks): Untyped => {
   const conditions = typeof guard === "function" ? { [UNNAMED_GUARD]: guard } : (guard ?? {});
   const isAtStep: Callback = (state, args) => getFrame(process, state, args)[AT] === label;
+  const members = { choices };
+  const options = { effect };
   return {
     // With a single position the test would be reported as a condition that is never false.
     ...(process.positions.length > 1 && { [AT]: Object.assign(isAtStep, { toString: () => `me.${AT} === "${label}"` }) }),
     ...mapValues(conditions, (holds) =>
-      withSourceOf(holds, (state, args) => holds(state, createContext(process, state, args, pick(args, choices), { effect }))),
+      withSourceOf(holds, (state, args) => holds(state, createContext(process, state, args, members, options))),
     ),
   };
 };
@@ -255,7 +256,7 @@ const compileEffect = (
       if (kind === "set") frame[choice].assign(args[choice]);
       else frame[choice] = kind === "list" ? [...args[choice]] : args[choice];
     }
-    const returned = effect?.(state, createContext(process, state, args, { ...pick(args, transient), goto }));
+    const returned = effect?.(state, createContext(process, state, args, { choices: transient, goto }));
     moveTo(process, frame, next);
     // The checker rejects an effect that returns a value or a promise.
     return returned;
@@ -264,10 +265,11 @@ const compileEffect = (
 
 const createCrashAction = (process: Process, crashes: true | Callback): Untyped => {
   const { each, locals, parts, first } = process;
-  const listAffectedParts = (self: unknown) =>
-    Object.keys(parts).filter((part) => parts[part].onCrash && findClientId(process, parts[part], self) !== undefined);
+  const isAffected = (part: string, self: unknown): boolean =>
+    parts[part].onCrash !== undefined && findClientId(process, parts[part], self) !== undefined;
+  const holdsInParts = (self: unknown): boolean => Object.keys(parts).some((part) => isAffected(part, self));
   // At the first step a crash matters only if it has an effect, or if the process may hold something in a part or a local.
-  const mattersAtStart = crashes !== true || (each?.values ?? [undefined]).some((self) => listAffectedParts(self).length > 0);
+  const mattersAtStart = crashes !== true || (each?.values ?? [undefined]).some(holdsInParts);
   const surviving = Object.keys(locals).filter((local) => survivesRetry(process, local));
   const canCrash: Callback = (state, args) => {
     const frame = getFrame(process, state, args);
@@ -284,8 +286,9 @@ const createCrashAction = (process: Process, crashes: true | Callback): Untyped 
     fault: "restarts",
     ...(!isAlwaysPossible && { guard: describeGuard(canCrash, "the process is not done, and has something to lose") }),
     effect: withSourceOf(crashes, (state, args) => {
-      const returned = crashes === true ? undefined : crashes(state, createContext(process, state, args, {}));
-      for (const part of listAffectedParts(args[SELF])) parts[part].onCrash?.(state[part], createClient(process, part, args));
+      const returned = crashes === true ? undefined : crashes(state, createContext(process, state, args, NO_MEMBERS));
+      for (const part of Object.keys(parts))
+        if (isAffected(part, args[SELF])) parts[part].onCrash?.(state[part], createClient(process, part, args));
       const frame = getFrame(process, state, args);
       frame[AT] = first;
       for (const local of Object.keys(locals)) resetLocal(process, frame, local);
