@@ -4,12 +4,13 @@
 import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/tuning.ts";
 import type { WorkerSupply } from "../engines/compiled/threads/optional-workers.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
+import { importInliner } from "../engines/inlining/import-inliner.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { SymbolicTuning } from "../engines/symbolic/tuning.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ReductionReport, Result, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
-import { createWorkerPool, importInliner, importTranslator } from "./node-features.ts";
+import { createWorkerPool, importTranslator } from "./node-features.ts";
 
 /** A search that is ready to run, and facts about it that go into the result. */
 export interface Engine {

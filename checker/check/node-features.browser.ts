@@ -22,8 +22,6 @@ export const findCapturedConstants: typeof node.findCapturedConstants = async ()
 
 export const importTranslator: typeof node.importTranslator = async () => undefined;
 
-export const importInliner: typeof node.importInliner = undefined;
-
 export const importSymbolicEngine: typeof node.importSymbolicEngine = () =>
   rejectOption('engine: "symbolic"');
 

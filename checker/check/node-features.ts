@@ -3,7 +3,6 @@
 // node-features.browser.ts instead.
 
 import type { ClusterOutcome } from "../engines/cluster/coordinator.ts";
-import type { InliningOptions } from "../engines/compiled/memo/inlined-functions.ts";
 import type { TranslationOptions } from "../engines/compiled/memo/translation.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { buildAssumptions } from "../loader/build-assumptions.ts";
@@ -76,10 +75,6 @@ export const findCapturedConstants = async (
 /** The translator reads what a spec's functions capture through Node's inspector. */
 export const importTranslator = (): Promise<TranslationOptions | undefined> =>
   import("../engines/translation/translator.ts");
-
-/** So does the inliner. */
-export const importInliner: InliningOptions["importInliner"] = () =>
-  import("../engines/inlining/inliner.ts");
 
 /** The symbolic engine reads what a spec's functions capture through Node's inspector. */
 export const importSymbolicEngine = (): Promise<

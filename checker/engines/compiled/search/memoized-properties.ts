@@ -4,6 +4,7 @@
 import type { Model, StateProperty, StepProperty } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
 import type { PropertyKind } from "../../../result.ts";
+import type { InlinedFunctions } from "../memo/inlined-functions.ts";
 import {
   type MemoizedPredicate,
   memoizeStatePredicate,
@@ -59,7 +60,12 @@ export class MemoizedProperties {
   readonly #createRefinements: () => readonly RefinementChecker[];
   #refinements: readonly RefinementChecker[];
 
-  constructor(model: Model, layout: Layout, audit: PropertyAudit = new PathAudit(model, layout)) {
+  constructor(
+    model: Model,
+    layout: Layout,
+    audit: PropertyAudit = new PathAudit(model, layout),
+    inlining?: InlinedFunctions,
+  ) {
     const { view } = getAccessors(layout.root, currentStore);
     const { view: viewBefore } = getAccessors(layout.root, beforeStore);
     const { view: tracingView } = getAccessors(layout.root, tracingStore);
@@ -79,22 +85,25 @@ export class MemoizedProperties {
           (path) => audit.checkPredicate(holds, path),
           undefined,
           messageIndex,
+          undefined,
+          inlining,
         ),
       );
       return () => evaluate(view);
     };
     const toStepCheck = (property: StepProperty): StepCheck => {
-      const evaluate = register(
-        memoizeStepProperty(
-          model.spec.name,
-          property,
-          tracingViewBefore,
-          tracingView,
-          (path) => audit.checkStepProperty(property, path),
-          undefined,
-          messageIndex,
-        ),
+      const memoized = memoizeStepProperty(
+        model.spec.name,
+        property,
+        tracingViewBefore,
+        tracingView,
+        (path) => audit.checkStepProperty(property, path),
+        undefined,
+        messageIndex,
+        inlining,
       );
+      inlining?.stepProperties.push(memoized.inlined?.code);
+      const evaluate = register(memoized);
       return (step) => evaluate(viewBefore, view, step);
     };
     this.#model = model;
@@ -104,6 +113,8 @@ export class MemoizedProperties {
     this.#within = model.within.map(toStateCheck);
     this.#allow = model.allow.map(toStepCheck);
     this.#witnesses = model.witnesses.map(toStateCheck);
+    // A refinement has no inlined code, so it needs the steps that only memos give.
+    if (model.refinements.length > 0) inlining?.stepProperties.push(undefined);
     this.#createRefinements = () =>
       model.refinements.map((refinement) => {
         const step = new RefinedStep(refinement);
