@@ -54,6 +54,10 @@ export class Join {
     this.#variable = out.declareVariable("undefined");
   }
 
+  get isEmpty(): boolean {
+    return this.#arms.length === 0;
+  }
+
   /** Says that the branch that is being emitted gives this value. */
   add(value: Value): void {
     if (value.kind === "part") this.#out.use(value, false);

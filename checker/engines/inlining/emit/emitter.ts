@@ -127,6 +127,8 @@ export abstract class Emitter extends CodeWriter {
         return this.#allocate(value, isUsedUp);
       case "lambda":
         return refuse("a function is used as a value");
+      case "proxy":
+        return refuse("a proxy, such as the `me` of a step, is used as a value");
       case "unknown":
         return refuse("the value of an assignment or a call is not known");
     }

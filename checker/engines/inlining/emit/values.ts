@@ -50,12 +50,19 @@ export interface Literal {
   readonly isNamed?: boolean;
 }
 
+/** A proxy that the function has created. It is never allocated: its traps are inlined instead. */
+export interface ProxyValue {
+  readonly kind: "proxy";
+  readonly target: Value;
+  readonly handler: Value;
+}
+
 /** A value that must not be used, such as a variable before its declaration. */
 export interface Unknown {
   readonly kind: "unknown";
 }
 
-export type Value = Constant | Computed | StatePart | Lambda | Literal | Unknown;
+export type Value = Constant | Computed | StatePart | Lambda | Literal | ProxyValue | Unknown;
 
 export interface Scope {
   readonly parent?: Scope;

@@ -1,6 +1,7 @@
 // The functions of JavaScript and of the language that the inliner knows by their identity. Another
 // copy of the language is read like a spec's own code.
 
+import { copyLiteral } from "../../../../specs/language/copy-literal.ts";
 import { equal } from "../../../../specs/language/equal.ts";
 import { explain } from "../../../../specs/language/explain.ts";
 import { toCondition } from "../emit/branches.ts";
@@ -10,14 +11,19 @@ import { refuse } from "../emit/refusals.ts";
 import {
   constant,
   isOwnObject,
+  isPrimitiveValue,
   toArrayLiteral,
   UNDEFINED,
   UNKNOWN,
   type Value,
 } from "../emit/values.ts";
+import { copyValue } from "../runtime/own-objects.ts";
+import { isReservedName } from "../runtime/twins.ts";
 import { callWithCallback } from "./callbacks.ts";
+import { findConstantRecord } from "./folding.ts";
 import { toOwnArray } from "./loops.ts";
 import { listSpreadFields, writeMember } from "./members.ts";
+import { createProxy } from "./proxies.ts";
 
 type BuiltIn = (out: Emitter, args: readonly Value[]) => Value;
 
@@ -42,14 +48,37 @@ const callPure =
   (out, args) =>
     out.compute(`${out.refer(fn)}(${args.map((arg) => out.toCode(arg)).join(", ")})`, "primitive");
 
+const listKnownFields = (out: Emitter, object: Value): [string, Value][] | undefined => {
+  if (object.kind === "part") return listSpreadFields(out, object);
+  const record = findConstantRecord(object);
+  return record && Object.entries(record).map(([key, value]) => [key, constant(value)]);
+};
+
 /** `Object.keys`, `Object.values` or `Object.entries`. `helper` does the same at run time. */
 const listProperties =
   (helper: string, toItem: (key: string, value: Value) => Value): BuiltIn =>
   (out, [object = UNDEFINED]) => {
-    const fields = object.kind === "part" ? listSpreadFields(out, object) : undefined;
+    const fields = listKnownFields(out, object);
     if (fields === undefined) return out.compute(`${helper}(${out.toCode(object)})`, "array");
     return toArrayLiteral(fields.map(([key, value]) => toItem(key, value)));
   };
+
+const callHasOwn: BuiltIn = (out, [object, key = UNDEFINED]) => {
+  const name = key.kind === "constant" ? key.value : undefined;
+  if (
+    object?.kind === "literal" &&
+    !object.isArray &&
+    typeof name === "string" &&
+    !isReservedName(name)
+  )
+    return constant(object.fields.has(name));
+  const record = findConstantRecord(object) ?? refuse("Object.hasOwn is given no constant");
+  if (key.kind === "constant" && isPrimitiveValue(key))
+    return constant(Object.hasOwn(record, key.value));
+  const code = out.toCode(key);
+  if (!isPrimitiveValue(key)) out.bailIf(`typeof ${code} === "object"`);
+  return out.compute(`Object.hasOwn(${out.refer(record)}, ${code})`, "boolean");
+};
 
 const callAssign: BuiltIn = (out, [first = UNDEFINED, ...sources]) => {
   const target = toNamed(out, first);
@@ -87,6 +116,7 @@ const BUILT_INS = new Map<unknown, BuiltIn>([
   ],
   [Array.from, callArrayFrom],
   [Object.assign, callAssign],
+  [Object.hasOwn, callHasOwn],
   [Object.keys, listProperties("objectKeys", constant)],
   [Object.values, listProperties("objectValues", (_, value) => value)],
   [
@@ -103,6 +133,10 @@ const BUILT_INS = new Map<unknown, BuiltIn>([
     (out, [a = UNDEFINED, b = UNDEFINED]) =>
       out.compute(`areEqual(${out.toCode(a, true)}, ${out.toCode(b, true)})`, "boolean"),
   ],
+  [
+    copyLiteral,
+    (out, [value = UNDEFINED]) => out.compute(`${out.refer(copyValue)}(${out.toCode(value)})`),
+  ],
   // Nobody listens to explanations during a search.
   [explain, () => UNDEFINED],
 ]);
@@ -112,9 +146,11 @@ export const isKnownBuiltIn = (fn: unknown): boolean => BUILT_INS.has(fn);
 export const callBuiltIn = (out: Emitter, fn: unknown, args: readonly Value[]): Value =>
   BUILT_INS.get(fn)!(out, args);
 
-/** `new Set(...)` or `new Map(...)` */
-export const construct = (out: Emitter, callee: Value, [source]: readonly Value[]): Value => {
+/** `new Set(...)`, `new Map(...)` or `new Proxy(...)` */
+export const construct = (out: Emitter, callee: Value, args: readonly Value[]): Value => {
+  const [source] = args;
   const type = callee.kind === "constant" ? callee.value : undefined;
+  if (type === Proxy) return createProxy(out, args);
   if (type !== Set && type !== Map) refuse("it constructs something other than a Set or a Map");
   let items = "[]";
   if (source?.kind === "computed") items = `listItems(${source.code})`;

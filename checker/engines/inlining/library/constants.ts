@@ -28,6 +28,11 @@ const findProperty = (object: object | null, key: PropertyKey): PropertyDescript
   );
 };
 
+const DOMAIN_VALUES = new WeakSet<object>();
+
+/** Whether an array was read as the `values` of a domain. */
+export const areDomainValues = (array: object): boolean => DOMAIN_VALUES.has(array);
+
 /** A getter of the spec may give another value each time, so it is inlined like any other function. */
 export const readConstantMember = (out: Emitter, object: Constant, key: PropertyKey): Value => {
   const { value } = object;
@@ -37,7 +42,9 @@ export const readConstantMember = (out: Emitter, object: Constant, key: Property
     if (get !== undefined && !isSize) return out.call(constant(get), [], object);
   }
   try {
-    return constant(value[key]);
+    const member: unknown = value[key];
+    if (isDomain(value) && Array.isArray(member)) DOMAIN_VALUES.add(member);
+    return constant(member);
   } catch {
     return refuse(`reading ${String(key)} throws`);
   }

@@ -1,20 +1,16 @@
 // Emits the loops of `for...of`, of spreads, and of methods such as `some`.
+
 import type { Emitter } from "../emit/emitter.ts";
 import { createArray, pushItem } from "../emit/objects.ts";
 import {
   type Computed,
   type Condition,
   constant,
-  isStatic,
-  toArrayLiteral,
   toPrimitive,
   type Value,
 } from "../emit/values.ts";
-import { isPlainArray } from "../runtime/twins.ts";
+import { findUnrolledItems } from "./folding.ts";
 import { type LoopPurpose, toSequence } from "./sequences.ts";
-
-/** A shorter array of functions, domains or parts of the state gets one copy of the body for each. */
-const MAX_UNROLLED_ITEMS = 64;
 
 export interface Visit {
   readonly item: Value;
@@ -26,17 +22,6 @@ export interface Visit {
 
 export type Visitor = (visit: Visit) => void;
 
-/** Returns the items of an array that cannot exist at run time. */
-const findStaticItems = (value: Value): Value[] | undefined => {
-  const isShort =
-    value.kind === "constant" &&
-    isPlainArray(value.value) &&
-    value.value.length < MAX_UNROLLED_ITEMS;
-  const list = isShort ? toArrayLiteral(value.value.map(constant)) : value;
-  const isStaticList = list.kind === "literal" && list.isArray && isStatic(list);
-  return isStaticList ? [...list.fields.values()] : undefined;
-};
-
 export const forEachItem = (
   out: Emitter,
   value: Value,
@@ -45,11 +30,13 @@ export const forEachItem = (
 ): void => {
   const label = out.createName("L");
   const isBackward = purpose.startsWith("findLast");
-  const items = purpose === "count" ? undefined : findStaticItems(value);
+  const items = purpose === "count" ? undefined : findUnrolledItems(value);
   if (items !== undefined) {
     const visits = items.map((item, i) => ({ item, index: constant(i), label, isSet: false }));
     out.emit(`${label}: {`);
-    for (const one of isBackward ? visits.reverse() : visits) visit(one);
+    out.emitBranch(() => {
+      for (const one of isBackward ? visits.reverse() : visits) visit(one);
+    });
     return out.emit("}");
   }
   const { readLength, readItem, isSet } = toSequence(out, value, purpose);

@@ -3,6 +3,7 @@
 import { isArrayMap, isPartialMap } from "../../../model/schema/schema.ts";
 import { choose } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
+import { requireUnreserved } from "../emit/emitter.ts";
 import { toIndex, toKey } from "../emit/objects.ts";
 import {
   assignChild,
@@ -28,6 +29,7 @@ import {
 import type { Place } from "../runtime/places.ts";
 import { toKeyOrder } from "../runtime/twins.ts";
 import { readConstantMember } from "./constants.ts";
+import { readThroughProxy, writeThroughProxy } from "./proxies.ts";
 import { listMembers, listPresent } from "./sequences.ts";
 
 /** Whether the place is a map with `has`, `get`, `set` and so on. */
@@ -36,7 +38,8 @@ export const hasMapMethods = ({ isMap, schema }: Place): boolean => isMap && isP
 export const readMember = (out: Emitter, object: Value, key: Value): Value => {
   const isKnown = key.kind === "constant" && isPrimitiveConstant(key);
   if (isKnown && object.kind === "constant") return readConstantMember(out, object, key.value);
-  if (isKnown && object.kind === "literal") return readLiteralMember(object, String(key.value));
+  if (isKnown && object.kind === "literal") return readLiteralMember(object, key.value);
+  if (object.kind === "proxy") return readThroughProxy(out, object, key);
   if (object.kind === "part") return readPartMember(out, object, key);
   const code = out.toCode(object);
   const name = isKnown && typeof key.value === "string" ? key.value : undefined;
@@ -48,7 +51,10 @@ export const readMember = (out: Emitter, object: Value, key: Value): Value => {
   return { ...member, origin: name ?? (object as Computed).origin };
 };
 
-const readLiteralMember = ({ fields, isArray }: Literal, name: string): Value => {
+const readLiteralMember = ({ fields, isArray }: Literal, key: unknown): Value => {
+  if (typeof key === "symbol") refuse("the key of a member is a symbol");
+  const name = String(key);
+  requireUnreserved(name);
   if (isArray && name === "length") return constant(fields.size);
   const inherited = isArray ? Array.prototype : Object.prototype;
   return (
@@ -84,7 +90,8 @@ const readElement = (out: Emitter, list: StatePart, key: Value): Value => {
 };
 
 export const writeMember = (out: Emitter, object: Value, key: Value, value: Value): void => {
-  if (object.kind === "computed") {
+  if (object.kind === "proxy") writeThroughProxy(out, object, key, value);
+  else if (object.kind === "computed") {
     out.noteObjectChange(object, key);
     out.emit(`assignMember(${object.code}, ${out.toCode(key)}, ${out.toCode(value)});`);
   } else if (object.kind !== "part" || object.place.isCollection)

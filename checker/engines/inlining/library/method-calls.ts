@@ -16,6 +16,7 @@ import { METHODS, MUTATORS } from "../runtime/methods.ts";
 import { isPlainArray } from "../runtime/twins.ts";
 import { callWithCallback, emitSort, takesCallback } from "./callbacks.ts";
 import { callCollectionMethod } from "./collection-methods.ts";
+import { foldMethod } from "./folding.ts";
 import { callListMethod } from "./list-methods.ts";
 import { forEachItem, toOwnArray } from "./loops.ts";
 import { callMapMethod } from "./map-methods.ts";
@@ -117,7 +118,10 @@ export const callMethod = (
     const receiver = toNamed(out, target);
     return out.call(readMember(out, receiver, constant(name)), args, receiver);
   }
-  const result = target.kind === "part" ? callPartMethod(out, target, name, args) : undefined;
+  const result =
+    target.kind === "part"
+      ? callPartMethod(out, target, name, args)
+      : foldMethod(target, name, args);
   if (result !== undefined) return result;
   if (takesCallback(name)) return callWithCallback(out, target, name, args);
   if (isUsedUp && /^(?:entries|keys|values)$/.test(name)) return listIterated(out, target, name);

@@ -7,6 +7,7 @@
 // the last line changes `s.active` too, or is an error, depending on the type of `s.active`. The
 // packed state has only a copy. So an effect may change an object only until it has stored it.
 
+import { isInterned } from "../../../../specs/language/types/intern.ts";
 import { isObject } from "../../../model/effects/checked-writes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { bail } from "./bail.ts";
@@ -75,4 +76,16 @@ export const createRecord = (entries: readonly unknown[]): object => {
     record[entry[0]] = entry[1];
   }
   return record;
+};
+
+/** `copyLiteral(value)`, with which a part keeps later edits from reaching what it has stored. */
+export const copyValue = (value: Untyped): unknown => {
+  if (!isObject(value)) return value;
+  const isOwn = value.$ === undefined;
+  if (!isOwn && !(isTwin(value) && isInterned(value.$))) bail();
+  if (value instanceof SetTwin || value instanceof Map || value.$isMap) bail();
+  if (Array.isArray(value)) return value.map(copyValue);
+  return isOwn
+    ? createRecord(Object.keys(value).map((key) => [key, copyValue(value[key])]))
+    : value;
 };

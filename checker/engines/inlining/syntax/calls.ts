@@ -4,7 +4,7 @@ import { isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { isNullish, Join } from "../emit/branches.ts";
-import { pushItem } from "../emit/objects.ts";
+import { pushItem, toNamed } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
@@ -112,17 +112,21 @@ export const evaluateCall = (
   const { callee } = node;
   if (callee.type === "Identifier" && isNamingHelper(callee.name))
     return out.evaluate(node.arguments[0], scope);
-  if (node.optional) refuse("it has an optional call");
-  if (!/MemberExpression$/.test(callee.type)) {
-    const fn = link(callee);
+  const callFunction = (fn: Value, receiver?: Value): Value => {
+    if (node.optional && isNullish(out, fn) === true) return UNDEFINED;
     const args = evaluateList(out, node.arguments, scope);
     if (args.kind !== "literal") return refuse("the arguments of a call have a spread");
-    return out.call(fn, [...args.fields.values()]);
-  }
+    return out.call(fn, [...args.fields.values()], receiver);
+  };
+  if (!/MemberExpression$/.test(callee.type)) return callFunction(link(callee));
   const target = evaluateWindow(out, node, scope) ?? link(callee.object, callee.optional);
   const key = out.evaluateKey(callee.property, callee.computed, scope);
   if (key.kind !== "constant" || !isPrimitiveConstant(key) || typeof key.value === "symbol")
     return refuse("the called method is chosen at run time");
+  if (node.optional || target.kind === "proxy") {
+    const receiver = toNamed(out, target);
+    return callFunction(readMember(out, receiver, key), receiver);
+  }
   const name = String(key.value);
   const args = evaluateArguments(out, node, target, scope);
   if (args.kind !== "literal") return callWithSpread(out, target, name, args);
@@ -134,12 +138,18 @@ export const evaluateCall = (
 
 /** Evaluates a chain such as `a?.b.c()`, which ends at the first missing link. */
 export const evaluateChain = (out: Evaluator, root: Untyped, scope: Scope): Value => {
+  // In `effect?.(s)`, the function is known or the call is refused, so nothing needs to be joined.
+  if (root.type === "OptionalCallExpression" && !root.callee.type.startsWith("Optional"))
+    return evaluateCall(out, root, scope, (node) => out.evaluate(node, scope));
   const join = new Join(out);
   const label = out.createName("L");
   const evaluateLink = (node: Untyped): Value => {
     // Parentheses end a chain.
     if (node.extra?.parenthesized && node !== root) return out.evaluate(node, scope);
-    if (node.type === "OptionalCallExpression") return evaluateCall(out, node, scope, link);
+    if (node.type === "OptionalCallExpression")
+      return node.optional
+        ? refuse("a chain has an optional call")
+        : evaluateCall(out, node, scope, link);
     if (node.type !== "OptionalMemberExpression") return out.evaluate(node, scope);
     const object = link(node.object, node.optional);
     return readMember(out, object, out.evaluateKey(node.property, node.computed, scope));

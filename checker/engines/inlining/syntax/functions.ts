@@ -8,6 +8,7 @@ import {
 } from "../../../loader/syntax/nodes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { Join } from "../emit/branches.ts";
+import type { Code } from "../emit/code-writer.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Lambda,
@@ -20,7 +21,28 @@ import {
 import type { Evaluator } from "./evaluator.ts";
 import { bindPattern } from "./patterns.ts";
 import { enterBlock, enterScope } from "./scopes.ts";
+import type { Results } from "./statements.ts";
 import { runBlock, runStatement } from "./statements.ts";
+
+/** Counts the places that may read a name. One in a loop or in a function counts as many. */
+const countUses = (node: Untyped, name: string): number => {
+  if (node.type === "Identifier") return Number(node.name === name);
+  const uses = listChildren(node).reduce((sum, child) => sum + countUses(child, name), 0);
+  const mayRepeat = isFunction(node) || /^(?:For|While|DoWhile)/.test(node.type);
+  return mayRepeat ? 2 * uses : uses;
+};
+
+/**
+ * A function such as `(list) => { s.log = list; }` only passes its argument on. That gives a new
+ * array no second reference, so the effect may go on to change `s.log`.
+ */
+const isPassedOn = ({ params, body }: Untyped, pattern: Untyped, scope: Scope): boolean =>
+  pattern.type === "Identifier" &&
+  !scope.assigned.has(pattern.name) &&
+  [...params, body].reduce((sum, node) => sum + countUses(node, pattern.name), 0) === 2;
+
+const isUnshared = (value: Value | undefined): boolean =>
+  value?.kind === "computed" ? value.isFresh === true : value?.kind === "literal" && !value.isNamed;
 
 const bindParameters = (
   out: Evaluator,
@@ -38,6 +60,8 @@ const bindParameters = (
   for (const [i, pattern] of node.params.entries())
     if (pattern.type === "RestElement")
       bindPattern(out, pattern.argument, toArrayLiteral(args.slice(i)), scope, "let");
+    else if (isUnshared(args[i]) && isPassedOn(node, pattern, scope))
+      scope.names.set(pattern.name, args[i]);
     else bindPattern(out, pattern, args[i] ?? UNDEFINED, scope, "let");
   return scope;
 };
@@ -76,10 +100,13 @@ export const inlineLambda = (
   const earlier =
     statements.at(-1)?.type === "ReturnStatement" ? statements.slice(0, -1) : statements;
   if (!hasReturn(earlier)) return inlineStraightBody(out, statements, scope);
-  const onReturn = { join: new Join(out), label: out.createName("L") };
-  out.emit(`${onReturn.label}: {`);
-  if (!runBlock(out, statements, scope, { onReturn, taken: { count: 0 } }))
-    onReturn.join.add(UNDEFINED);
+  const onReturn: Results = { join: new Join(out), label: out.createName("L"), body: out.code };
+  const opening: Code = [];
+  out.code.push(opening);
+  const isExit = runBlock(out, statements, scope, { onReturn, taken: { count: 0 } });
+  if (onReturn.only !== undefined) return onReturn.only;
+  if (!isExit) onReturn.join.add(UNDEFINED);
+  opening.push(`${onReturn.label}: {`);
   out.emit("}");
   return onReturn.join.end();
 };

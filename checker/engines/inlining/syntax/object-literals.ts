@@ -4,9 +4,11 @@ import type { Untyped } from "../../../model/schema/schema.ts";
 import { requireUnreserved } from "../emit/emitter.ts";
 import { toKey } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";
-import { constant, isPrimitiveConstant, type Scope, type Value } from "../emit/values.ts";
+import { constant, isPrimitiveConstant, type Scope, UNKNOWN, type Value } from "../emit/values.ts";
 import { listSpreadFields } from "../library/members.ts";
 import type { Evaluator } from "./evaluator.ts";
+
+const SYMBOL_FIELD = "$symbol";
 
 export const evaluateObject = (out: Evaluator, { properties }: Untyped, scope: Scope): Value => {
   const fields = new Map<string, Value>();
@@ -26,6 +28,9 @@ export const evaluateObject = (out: Evaluator, { properties }: Untyped, scope: S
     // This key would set the prototype.
     if (isKnown && key.value === "__proto__") requireUnreserved(key.value);
     if (isKnown && members === undefined) fields.set(String(key.value), value);
+    // No read finds a field under a symbol, and its reserved name keeps the object from being allocated.
+    else if (key.kind === "constant" && typeof key.value === "symbol" && members === undefined)
+      fields.set(SYMBOL_FIELD, UNKNOWN);
     else addMember(toMember(key, value));
   };
   for (const property of properties) {

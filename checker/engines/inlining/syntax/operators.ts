@@ -1,4 +1,5 @@
 // Emits operators. Twins are ordinary values, so most operators are simply copied.
+
 import { choose, isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { refuse } from "../emit/refusals.ts";
@@ -12,6 +13,7 @@ import {
   UNKNOWN,
   type Value,
 } from "../emit/values.ts";
+import { foldOperator } from "../library/folding.ts";
 
 export const applyLogical = (
   out: Emitter,
@@ -59,6 +61,8 @@ const applyEquality = (out: Emitter, operator: string, left: Value, right: Value
 };
 
 export const applyBinary = (out: Emitter, operator: string, left: Value, right: Value): Value => {
+  const folded = foldOperator(operator, left, right);
+  if (folded !== undefined) return folded;
   if (operator === "in" || operator === "instanceof") refuse(`it uses the operator ${operator}`);
   if (left === UNKNOWN || right === UNKNOWN) refuse(`an operand of ${operator} is not known`);
   const isEquality = /^[=!]=/.test(operator);

@@ -5,6 +5,7 @@ import { choose, isNullish } from "../emit/branches.ts";
 import { nameFields, toNamed } from "../emit/objects.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";
 import { type Condition, constant, type Scope, type Value } from "../emit/values.ts";
+import { findKnownList } from "../library/folding.ts";
 import { toOwnArray } from "../library/loops.ts";
 import { readMember, writeMember } from "../library/members.ts";
 import { callMethod } from "../library/method-calls.ts";
@@ -69,7 +70,7 @@ export const bindPattern = (
       bind(property.value, readMember(out, object, key));
     }
   } else if (pattern.type === "ArrayPattern") {
-    const list = value.kind === "literal" && value.isArray ? value : toOwnArray(out, value);
+    const list = findKnownList(value) ?? toOwnArray(out, value);
     for (const [i, element] of pattern.elements.entries())
       if (element?.type === "RestElement")
         bind(element.argument, callMethod(out, list, "slice", [constant(i)]));

@@ -2,7 +2,9 @@
 
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { type Join, toCondition } from "../emit/branches.ts";
+import type { Code } from "../emit/code-writer.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";
+import type { Value } from "../emit/values.ts";
 import { isPrimitiveConstant, type Scope, UNDEFINED } from "../emit/values.ts";
 import { forEachItem } from "../library/loops.ts";
 import { evaluateIterable } from "./calls.ts";
@@ -15,9 +17,19 @@ interface LoopLabels {
   readonly onContinue?: string;
 }
 
+/** Collects what a function returns. */
+export interface Results {
+  readonly label: string;
+  readonly join: Join;
+  /** The code of the function itself, outside all of its branches. */
+  readonly body: Code;
+  /** Set if its first `return` is sure to run. The result then needs no join, and may be any value. */
+  only?: Value;
+}
+
 /** Where `return`, `break` and `continue` go. */
 export interface Exits extends LoopLabels {
-  readonly onReturn?: { readonly label: string; readonly join: Join };
+  readonly onReturn?: Results;
   /** The loops around the statement that have a label in the spec. */
   readonly named?: ReadonlyMap<string, LoopLabels>;
   /** Counts the exits that the function has taken so far. */
@@ -63,10 +75,7 @@ const dispatchStatement = (out: Evaluator, node: Untyped, context: Context): boo
       out.emit("throw BAIL;");
       return true;
     case "ReturnStatement":
-      exits.taken.count++;
-      exits.onReturn!.join.add(node.argument ? out.evaluate(node.argument, scope) : UNDEFINED);
-      out.emit(`break ${exits.onReturn!.label};`);
-      return true;
+      return runReturn(out, node, scope, exits);
     case "BreakStatement":
     case "ContinueStatement":
       return runJump(out, node, exits);
@@ -94,7 +103,28 @@ export const runBlock = (
   exits: Exits,
 ): boolean => {
   const scope = enterBlock(statements, outer);
-  return statements.some((statement) => runStatement(out, statement, { scope, exits }));
+  const runFrom = (start: number): boolean => {
+    for (let i = start; i < statements.length; i++) {
+      const { count } = exits.taken;
+      if (runStatement(out, statements[i], { scope, exits })) return true;
+      // After `if (...) return`, the rest runs only sometimes, as if it followed an `else`.
+      if (exits.taken.count > count) return out.emitBranch(() => runFrom(i + 1));
+    }
+    return false;
+  };
+  return runFrom(0);
+};
+
+const runReturn = (out: Evaluator, { argument }: Untyped, scope: Scope, exits: Exits): boolean => {
+  const results = exits.onReturn!;
+  exits.taken.count++;
+  const value = argument ? out.evaluate(argument, scope) : UNDEFINED;
+  if (out.code === results.body && results.join.isEmpty) results.only = value;
+  else {
+    results.join.add(value);
+    out.emit(`break ${results.label};`);
+  }
+  return true;
 };
 
 const runJump = (out: Evaluator, { type, label }: Untyped, exits: Exits): boolean => {
@@ -119,7 +149,8 @@ const runIf = (out: Evaluator, node: Untyped, scope: Scope, exits: Exits): boole
 };
 
 const runSwitch = (out: Evaluator, node: Untyped, outer: Scope, exits: Exits): boolean => {
-  const value = out.toCode(out.evaluate(node.discriminant, outer));
+  const discriminant = out.evaluate(node.discriminant, outer);
+  const value = out.toCode(discriminant);
   // The cases share a scope, but each is emitted as a block. So none can use another's variables.
   const scope = enterBlock(
     node.cases.flatMap(({ consequent }: Untyped) => consequent),
@@ -132,11 +163,17 @@ const runSwitch = (out: Evaluator, node: Untyped, outer: Scope, exits: Exits): b
   });
   const onBreak = out.createName("L");
   out.emit(`${onBreak}: switch (${value}) {`);
+  // For a known string, only the cases from the matching one on are read, up to the first that ends.
+  const isKnown = discriminant.kind === "constant" && typeof discriminant.value === "string";
+  const first = heads.includes(`case ${value}`) ? `case ${value}` : "default";
+  let isReached = !isKnown;
   for (const [i, { consequent }] of node.cases.entries()) {
+    isReached ||= heads[i] === first;
+    if (!isReached) continue;
     out.emit(`${heads[i]}: {`);
-    out.sampleFirstRuns();
-    out.emitBranch(() => runBlock(out, consequent, scope, { ...exits, onBreak }));
+    const isExit = out.emitBranch(() => runBlock(out, consequent, scope, { ...exits, onBreak }));
     out.emit("}");
+    if (isExit && isKnown) break;
   }
   out.emit("}");
   return false;
