@@ -75,6 +75,11 @@ export class RandomTurns {
     return seconds;
   }
 
+  /** Does a part of a later `take` now. Nothing shows before that call (simulate/random-search.ts). */
+  runAhead(maxWork: number, hasTime: () => boolean): void {
+    if (this.canGoOn) this.#search?.runAhead(maxWork - this.#earlierWork, hasTime);
+  }
+
   /** Adds what the runs have found to the evidence of the exact search, if that has left it open. */
   addTo(exact: Evidence): Evidence {
     if (!isOpen(exact, this.#options)) return exact;

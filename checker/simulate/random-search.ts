@@ -1,6 +1,12 @@
 // A simulation in the form of a search, so that it can take turns with others (check/random-turns.ts).
+//
+// A turn takes every step that begins before the work reaches `maxWork`. The steps are always the same,
+// so they may also be taken ahead of their turn, at a time that suits the caller. Say that the step
+// which begins at a work of 700 fails, and that `runAhead` has taken it already. A turn up to 600 then
+// finds nothing, and the next one, up to 800, finds the failure, just as without `runAhead`.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { DEFAULT_TUNING } from "../engines/compiled/kernel/tuning.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
 import type { Model } from "../model/definition/model.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { Finding, RunnableSearch } from "../search/search.ts";
@@ -12,6 +18,12 @@ const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
 
 /** Learning a path runs the spec's code, and takes as long as generating this many steps. */
 const STEPS_PER_LEARNED_PATH = 50;
+
+/** The step that has ended the runs, by a failure or by throwing. */
+interface LastStep {
+  readonly workBefore: number;
+  readonly error?: { readonly thrown: unknown };
+}
 
 export class RandomSearch implements RunnableSearch {
   readonly engine = "compiled";
@@ -32,6 +44,9 @@ export class RandomSearch implements RunnableSearch {
   readonly #plan: SimulationPlan;
   #simulator: Simulator | undefined;
   #task!: Generator<"turnOver" | undefined, void>;
+  #lastStep: LastStep | undefined;
+  /** It stays set if the watchdog ends `runAhead` in the middle of a step. */
+  #isRunningAhead = false;
 
   constructor(model: Model, plan: SimulationPlan) {
     this.#model = model;
@@ -48,7 +63,8 @@ export class RandomSearch implements RunnableSearch {
   }
 
   recover(): void {
-    this.#simulator = undefined;
+    this.#simulator = this.#lastStep = undefined;
+    this.#isRunningAhead = false;
     this.#task = this.#search();
   }
 
@@ -61,7 +77,17 @@ export class RandomSearch implements RunnableSearch {
     );
   }
 
+  /** Takes steps of later turns until `work` reaches `maxWork`. Only those turns show the outcome. */
+  runAhead(maxWork: number, hasTime: () => boolean): void {
+    const simulator = this.#simulator;
+    if (simulator === undefined || this.#isRunningAhead) return;
+    this.#isRunningAhead = true;
+    while (this.#lastStep === undefined && this.work < maxWork && hasTime()) this.#step(simulator);
+    this.#isRunningAhead = false;
+  }
+
   advance(milliseconds: number): ReturnType<RunnableSearch["advance"]> {
+    if (this.#isRunningAhead) this.recover();
     const deadline = realClock.now() + milliseconds;
     do {
       const { done, value } = this.#task.next();
@@ -71,11 +97,27 @@ export class RandomSearch implements RunnableSearch {
     return "more";
   }
 
+  #step(simulator: Simulator): void {
+    const workBefore = this.work;
+    try {
+      if (simulator.step() === "violation") this.#lastStep = { workBefore };
+    } catch (thrown) {
+      discardArrays();
+      this.#lastStep = { workBefore, error: { thrown } };
+    }
+  }
+
   *#search(): Generator<"turnOver" | undefined, void> {
     const simulator = new Simulator(this.#model, this.#plan, TUNING);
     this.#simulator = simulator;
-    while (simulator.step() !== "violation")
-      yield this.work >= this.maxWork ? "turnOver" : undefined;
+    while (this.#lastStep === undefined) {
+      const isInTurn = this.work < this.maxWork;
+      if (isInTurn) this.#step(simulator);
+      if (this.#lastStep === undefined) yield isInTurn ? undefined : "turnOver";
+    }
+    const { workBefore, error } = this.#lastStep;
+    while (workBefore >= this.maxWork) yield "turnOver";
+    if (error) throw error.thrown;
     const failing = simulator.failingRun!;
     const isError = failing.failure.kind === "error";
     let found: Counterexample = failing.stuck

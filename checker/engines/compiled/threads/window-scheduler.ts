@@ -6,8 +6,8 @@
 // early, while the workers still expand, at no more cost than it would have alone. All threads
 // store the rest: each claims the candidates in its regions of the index, and then all append them.
 //
-// Before the main thread takes chunks, it does its side work on the states of earlier windows, such
-// as building the graph for liveness. The workers would otherwise wait for that work later.
+// Before the main thread takes chunks, it does its side work, such as taking random runs and adding
+// earlier windows to the graph for liveness. The workers would otherwise wait for that work later.
 //
 // A window ends at the first chunk with an event (see event-monitor.ts), and the work from there on
 // is undone. The main thread then expands that chunk by itself and reports the event as usual.
