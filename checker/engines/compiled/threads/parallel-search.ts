@@ -162,7 +162,6 @@ export class ParallelSearch implements Workers {
 
   /** Throws if a worker has exited or has built a different model. */
   update({ milliseconds, bytes, limits, witnessed }: SliceReport): void {
-    const { head, isHalfExpanded } = this.#stepper.kernel;
     this.#policy.record(milliseconds);
     this.#bytesLeft = limits.bytes - bytes;
     if (
@@ -170,8 +169,17 @@ export class ParallelSearch implements Workers {
       this.#policy.shouldStart(this.#pool.tuning, this.#pool.workerCount)
     )
       this.start();
-    else if (this.#stage === "starting" && head > 0 && !isHalfExpanded) this.#join(witnessed);
+    else if (this.#stage === "starting" && this.#mayJoin) this.#join(witnessed);
     else if (this.#stage === "warmingUp") this.#enableWindows();
+  }
+
+  /**
+   * Workers warm up only once the queue could fill a window. A search that stays narrow saves that
+   * work, and in a wider one they can build on more of what this thread has checked and learned.
+   */
+  get #mayJoin(): boolean {
+    const { head, count, isHalfExpanded } = this.#stepper.kernel;
+    return head > 0 && !isHalfExpanded && count - head >= this.#pool.tuning.minWindow;
   }
 
   start(): void {
@@ -269,6 +277,7 @@ export class ParallelSearch implements Workers {
       memory: this.#pendingWindows.memory,
       verifiedPaths: this.#stepper.verifiedPaths!.slots,
       givenUp: shareGivenUp(this.#stepper.costs),
+      comparedSteps: this.#stepper.comparedSteps,
       probeStates: states,
       expanded: head,
       warmUp,

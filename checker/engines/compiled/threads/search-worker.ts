@@ -31,13 +31,20 @@ export class SearchWorker {
   }
 
   /** Attaches to the shared memory and warms up. Returns the digests of the probe states. */
-  join(
-    { block, memory, verifiedPaths, givenUp, probeStates: states, expanded, warmUp }: JoinRequest,
-    thread: number,
-  ): number[] {
+  join(request: JoinRequest, thread: number): number[] {
+    const {
+      block,
+      memory,
+      verifiedPaths,
+      givenUp,
+      probeStates: states,
+      expanded,
+      warmUp,
+    } = request;
     const { kernel } = this.#stepper;
     this.adopt(memory);
     this.#stepper.verifiedPaths!.slots = verifiedPaths;
+    this.#stepper.inheritComparisons(request.comparedSteps);
     followGivenUp(this.#stepper.costs, givenUp);
     kernel.window!.setPosition(expanded, 0);
     kernel.window!.setWitnessed(block.witnessed);

@@ -47,7 +47,9 @@ export class StartPolicy {
     const isLong = isSteep || waiting >= tuning.growingQueue;
     const minElapsedMs = workers > 1 ? tuning.growingMs / 2 : tuning.growingMs;
     if (isLong && elapsedMs >= minElapsedMs && this.#forecast.isGrowing) return true;
-    if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;
+    const fillsWindow = waiting >= Math.max(tuning.minWindow, rate * tuning.minWindowMs);
+    const isWide = waiting >= tuning.minQueue || fillsWindow;
+    if (!isWide || steadyMs < tuning.minSteadyMs) return false;
     const remainingMs = rate > 0 ? this.#forecast.remaining / rate : 0;
     const budgetMs = tuning.shareOfRemaining * remainingMs + tuning.shareOfElapsed * elapsedMs;
     const costMs = tuning.startCostMs + tuning.warmUpCostFactor * warmUpMs;

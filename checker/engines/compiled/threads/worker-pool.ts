@@ -22,6 +22,8 @@ export interface JoinRequest {
   readonly verifiedPaths: Int32Array;
   /** The memos and translations that the main thread gives up (memo/given-up.ts). */
   readonly givenUp: Uint8Array;
+  /** The steps that the main thread has compared with the reference engine. They count for all. */
+  readonly comparedSteps: number;
   /** States for which all threads must compute the same steps. */
   readonly probeStates: readonly number[];
   /** The number of states already expanded, which the worker may use to warm up. */
@@ -74,7 +76,10 @@ export interface WorkerPool {
 
 /** When to start the workers, and how to divide the work among them. */
 export interface PoolTuning {
-  /** Workers normally start only with this many queued states and this much time after warm-up. */
+  /**
+   * Workers normally start only with this many queued states and this much time after warm-up. Fewer
+   * states will do if they are slow enough to fill a window of `minWindowMs`.
+   */
   readonly minQueue: number;
   readonly minSteadyMs: number;
   /** With this many queued states they start at once, and learn the spec while the search does. */
@@ -122,12 +127,12 @@ export const DEFAULT_POOL_TUNING: PoolTuning = {
   longQueue: 300_000,
   growingQueue: 100_000,
   growingMs: 1_000,
-  steepQueue: 65_536,
+  steepQueue: 16_384,
   startCostMs: 200,
-  warmUpCostFactor: 2,
+  warmUpCostFactor: 1,
   loaderCostMs: 450,
   shareOfRemaining: 0.3,
-  shareOfElapsed: 0.1,
+  shareOfElapsed: 0.25,
   minWindow: 2_048,
   statesPerChunk: 256,
   firstWindow: 8_192,

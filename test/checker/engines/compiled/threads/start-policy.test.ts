@@ -5,7 +5,10 @@ import { DEFAULT_POOL_TUNING } from "../../../../../checker/engines/compiled/thr
 
 test.for([
   { expanded: 4_000, queued: 3_000, workers: 7, starts: true },
-  { expanded: 4_000, queued: 3_000, workers: 1, starts: false },
+  { expanded: 4_000, queued: 3_000, workers: 1, starts: true },
+  { expanded: 1_000, queued: 1_500, workers: 1, starts: true },
+  { expanded: 1_000, queued: 700, workers: 1, starts: false },
+  { expanded: 30_000, queued: 5_000, workers: 1, starts: false },
   { expanded: 30_000, queued: 20_000, workers: 1, starts: true },
   { expanded: 30_000, queued: 5_000, workers: 7, starts: false },
   { expanded: 1_000, queued: 1_000, workers: 7, starts: true },
@@ -23,8 +26,22 @@ test.for([
 
 test("a slow search with narrow depths starts several workers, where one would not pay", () => {
   const kernel = { head: 200_000, count: 225_000 };
-  const policy = new StartPolicy({ kernel, warmUpMs: 1_200 } as Stepper);
+  const policy = new StartPolicy({ kernel, warmUpMs: 2_400 } as Stepper);
   policy.record(5_000);
   const decisions = [1, 7].map((workers) => policy.shouldStart(DEFAULT_POOL_TUNING, workers));
   expect(decisions).toEqual([false, true]);
 });
+
+test.for([
+  { expanded: 60_000, queued: 3_000, starts: true },
+  { expanded: 60_000, queued: 1_000, starts: false },
+  { expanded: 3_000_000, queued: 3_000, starts: false },
+])(
+  "after six seconds, a worker starts for $queued queued and $expanded expanded states: $starts",
+  ({ expanded, queued, starts }) => {
+    const kernel = { head: expanded, count: expanded + queued };
+    const policy = new StartPolicy({ kernel, warmUpMs: 500 } as Stepper);
+    policy.record(6_000);
+    expect(policy.shouldStart(DEFAULT_POOL_TUNING, 1)).toBe(starts);
+  },
+);

@@ -1,6 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { DifferentialCheck } from "../../../../../checker/engines/compiled/cross-check/differential.ts";
+import { DEFAULT_TUNING } from "../../../../../checker/engines/compiled/kernel/tuning.ts";
 import {
   getPathKey,
   VerifiedPaths,
@@ -9,7 +10,7 @@ import { buildModel } from "../../../../../checker/model/definition/build-model.
 import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { runToEnd, UNLIMITED } from "../summary.ts";
-import { InProcessPool } from "./in-process-pool.ts";
+import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
 
 const model = buildModel(instance(twoPhaseCommit, { resourceManagers: 4 }), ["consistent"]);
 
@@ -32,6 +33,31 @@ test("three threads compare each path with the reference engine once, as one thr
   const alone = listComparedSteps(1);
   expect(alone.length).toBeGreaterThan(30);
   expect(listComparedSteps(3)).toEqual(alone);
+});
+
+test("a worker does not repeat the comparisons of whole states with which a search starts", () => {
+  const compare = vi.spyOn(DifferentialCheck.prototype, "compare");
+  const tuning = { ...DEFAULT_TUNING, comparedSteps: 100 };
+  const countCompared = (pool?: InProcessPool): number => {
+    compare.mockClear();
+    const search = createCompiledSearch(model, tuning, pool);
+    expect(runToEnd(search, UNLIMITED, 0)).toBe("exhausted");
+    expect(search.threads?.threads).toBe(pool && 2);
+    return compare.mock.calls.length;
+  };
+  const alone = countCompared();
+  expect(alone).toBeGreaterThan(0);
+  const pool = new InProcessPool(model, 2, { ...EAGER_POOL, minWindow: 20 }, tuning);
+  expect(countCompared(pool)).toBe(alone);
+  compare.mockRestore();
+});
+
+test("a worker does not warm up for a search whose queue never fills a window", () => {
+  const pool = new InProcessPool(model, 2, { ...EAGER_POOL, minWindow: 10_000 });
+  const [start, join] = [vi.spyOn(pool, "start"), vi.spyOn(pool, "join")];
+  expect(runToEnd(createCompiledSearch(model, undefined, pool), UNLIMITED, 0)).toBe("exhausted");
+  expect(start).toHaveBeenCalled();
+  expect(join).not.toHaveBeenCalled();
 });
 
 test("a path whose comparison failed is compared again", () => {
