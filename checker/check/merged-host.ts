@@ -30,7 +30,7 @@ export const HANDOVER_OPTION: unique symbol = Symbol("handover of the merged sea
 export type HostOptions = EngineOptions & { readonly [HANDOVER_OPTION]?: number };
 
 export class MergedHost {
-  /** While it is set, the default workers of the exact search leave one core alone. */
+  /** While it is set, the default workers of the exact search leave it a core, if it keeps one busy. */
   needsCore = false;
   /** Whether the search has given up its states. Another turn starts from the beginning. */
   isReleased = false;
@@ -76,10 +76,14 @@ export class MergedHost {
     if (measure === undefined) return options;
     const measureRest = (): ReturnType<typeof measure> => {
       const resources = measure();
-      const isTaken = this.needsCore && this.mayUseThread && !this.#thread?.hasFailed;
-      return resources && { ...resources, threads: resources.threads - Number(isTaken) };
+      return resources && { ...resources, threads: resources.threads - Number(this.#takesCore) };
     };
     return { ...options, [RESOURCES_OPTION]: measureRest };
+  }
+
+  get #takesCore(): boolean {
+    if (!this.needsCore || !this.mayUseThread) return false;
+    return !this.#thread?.hasFailed && !this.#thread?.hasTimeToSpare;
   }
 
   /** Starts the other thread, if there is a core and memory for it. `bytes` is what all searches use. */

@@ -1,5 +1,6 @@
 // The main thread's handle on a `MergedRunner` in another thread (merged-worker.ts). Once that thread
 // has failed, every call resolves to undefined.
+import type { EventLoopUtilization } from "node:perf_hooks";
 import type { Worker } from "node:worker_threads";
 import { stampSpec } from "../loader/digest/spec-digest.ts";
 import { createLocator, isCloneable } from "../loader/instance-locator.ts";
@@ -16,6 +17,10 @@ import {
   type ToMergedThread,
 } from "./merged-messages.ts";
 import type { StoppedMerge, Turn, TurnOutcome } from "./merged-turn-types.ts";
+
+/** A thread has time to spare once it has waited for turns this long, and for this share of its time. */
+const MIN_IDLE_MS = 500;
+const MIN_IDLE_SHARE = 1 / 3;
 
 /** Returns undefined if no other thread could find the instance. */
 export const startMergedThread = (
@@ -42,6 +47,7 @@ export class MergedThread {
   readonly #worker: Worker;
   /** Resolves each request that has no answer yet, oldest first. */
   readonly #waiting: ((answer: unknown) => void)[] = [];
+  #useWhenLoaded: EventLoopUtilization | undefined;
 
   constructor(model: Model, workerData: MergedThreadData) {
     this.#model = model;
@@ -60,6 +66,14 @@ export class MergedThread {
     const { expect } = this.#model.instance.options;
     await this.#request({ kind: "load", stamp: stampSpec(this.#model), expect });
     this.isLoaded = !this.hasFailed;
+    this.#useWhenLoaded = this.#worker.performance.eventLoopUtilization();
+  }
+
+  /** Whether it has often waited for its next turn, which only a faster exact search could bring. */
+  get hasTimeToSpare(): boolean {
+    if (this.#useWhenLoaded === undefined) return false;
+    const { idle, active } = this.#worker.performance.eventLoopUtilization(this.#useWhenLoaded);
+    return idle >= MIN_IDLE_MS && idle >= MIN_IDLE_SHARE * (idle + active);
   }
 
   async take(turn: Turn): Promise<TurnOutcome | undefined> {

@@ -64,7 +64,10 @@ export const patient = instance(puts, { maxWait: 2_000 });
 
 /** It prints the result of each case, with the number of turns that the main thread has taken itself. */
 const SCRIPT = `import { check, instance as withoutModule } from "quorate";
-import { HANDOVER_OPTION } from "${getUrl("merged-host")}";
+import { setTimeout as sleep } from "node:timers/promises";
+import { buildModel } from "${getUrl("../model/definition/build-model")}";
+import { RESOURCES_OPTION } from "${getUrl("engine")}";
+import { HANDOVER_OPTION, MergedHost } from "${getUrl("merged-host")}";
 import { MergedRunner } from "${getUrl("merged-runner")}";
 import { MergedThread } from "${getUrl("merged-thread")}";
 import { SIDE_SEARCH_OPTION } from "${getUrl("side-searches")}";
@@ -106,7 +109,28 @@ const stopLater = (options, onRemoteTurn) =>
 const controller = new AbortController();
 const smallTurns = { [SIDE_SEARCH_OPTION]: { firstTurnStates: 3, factor: 15 } };
 
+/** Counts the threads that the exact search may use on two cores, while merging works and after that. */
+const countExactThreads = async () => {
+  const options = {
+    [RESOURCES_OPTION]: () => ({ threads: 2, freeBytes: 2 ** 40 }),
+    [HANDOVER_OPTION]: 0,
+  };
+  const host = new MergedHost(buildModel(instance(puts, { last: 500 })), options);
+  const measure = host.shareCores(options)[RESOURCES_OPTION];
+  host.needsCore = true;
+  host.considerThread(0);
+  await host.start({ maxWork: Infinity, decided: new Set(), limits: {} });
+  await sleep(700);
+  const whileBusy = measure().threads;
+  host.release();
+  for (let tries = 0; tries < 200 && measure().threads === 1; tries++) await sleep(100);
+  const whileIdle = measure().threads;
+  await host.end();
+  return { whileBusy, whileIdle };
+};
+
 const CASES = {
+  cores: countExactThreads,
   loop: () => compare(instance(puts, { resends: false })),
   violation: () => compare(instance(puts, { isFragile: true })),
   proof: () => compare(instance(puts, {})),
@@ -130,6 +154,7 @@ const CASES = [
   "killed",
   "unloadable",
   "interrupted",
+  "cores",
   ...(isLarge ? ["violation", "moved", "error", "time", "states"] : []),
 ];
 const selectCases = <T extends readonly [name: string, ...unknown[]]>(rows: readonly T[]): T[] =>
@@ -198,3 +223,7 @@ test.for(selectCases<[string]>([["interrupted"], ["time"]]))(
     expect(turns).toEqual({ here: 0, there: 1 });
   },
 );
+
+test("merging leaves its core to the exact search only once it often waits", () => {
+  expect(getRuns().cores).toEqual({ whileBusy: 1, whileIdle: 2 });
+});
