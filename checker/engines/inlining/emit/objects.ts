@@ -5,9 +5,14 @@ import { isReservedName } from "../runtime/twins.ts";
 import { type Emitter, requireUnreserved } from "./emitter.ts";
 import { type Computed, isNumeral, isStatic, type Literal, type Value } from "./values.ts";
 
+/** Whether an object is taken to have no other reference. */
+export const isUnnamed = ({ isFresh, isTemporary }: Computed): boolean =>
+  isFresh === true || isTemporary === true;
+
 /** A value with a name may be used twice, so a literal must now be one object, if it can exist. */
 export const toNamed = (out: Emitter, value: Value): Value => {
-  if (value.kind === "computed") return value.isFresh ? { ...value, isFresh: false } : value;
+  if (value.kind === "computed")
+    return isUnnamed(value) ? { ...value, isFresh: false, isTemporary: false } : value;
   if (value.kind !== "literal" || value.isNamed) return value;
   if (isStatic(value)) return { ...nameFields(out, value), isNamed: true };
   return { kind: "computed", code: out.toCode(value), type: value.isArray ? "array" : "object" };
@@ -19,9 +24,11 @@ export const nameFields = (out: Emitter, literal: Literal): Literal => ({
   fields: new Map(Array.from(literal.fields, ([key, field]) => [key, toNamed(out, field)])),
 });
 
-/** Returns a new empty array. It is fresh whatever gets into it, unless the function changes objects. */
-export const createArray = (out: Emitter): Computed =>
-  out.compute("[]", "array", !out.facts.changesObjects);
+/** Returns a new array. It is fresh whatever gets into it, unless the function changes objects. */
+export const createArray = (out: Emitter, code = "[]"): Computed => ({
+  ...out.compute(code, "array", !out.facts.changesObjects),
+  isTemporary: true,
+});
 
 export const pushItem = (out: Emitter, array: Computed, item: Value): void =>
   out.emit(`${array.code}.push(${out.toCode(item)});`);

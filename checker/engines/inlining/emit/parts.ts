@@ -102,7 +102,9 @@ export const assignChild = (
   if (keepsRows) out.emit(`noteStoredList(${code});`);
   out.noteWrite(child);
   out.emit(`${out.refer(place)}.store(${index}, ${code});`);
-  freezeShared(out, child, value);
+  // The elements of a list are copied, so only the array itself could be shared.
+  if (place.kind !== "list" || value.kind !== "computed" || !value.isTemporary)
+    freezeShared(out, child, value);
   out.noteReplaced(place);
 };
 

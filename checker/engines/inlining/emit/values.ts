@@ -16,6 +16,8 @@ export interface Computed {
   /** Set if it is known to be `domain[rank]`. */
   readonly domain?: readonly unknown[];
   readonly rank?: string;
+  /** Whether it is an array that nothing else refers to, although something may to its elements. */
+  readonly isTemporary?: boolean;
   /** Whether nothing else refers to it or to anything mutable in it. */
   readonly isFresh?: boolean | undefined;
   /** The place or the field that it was probably read from. If it is changed, that is edited. */

@@ -4,7 +4,7 @@ import { isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { isNullish, Join } from "../emit/branches.ts";
-import { pushItem, toNamed } from "../emit/objects.ts";
+import { createArray, pushItem, toNamed } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
@@ -45,7 +45,7 @@ export const evaluateList = (out: Evaluator, nodes: readonly Untyped[], scope: S
     else if (array === undefined && value.kind === "literal" && value.isArray)
       items.push(...value.fields.values());
     else {
-      array ??= out.compute(out.toCode(toArrayLiteral(items)), "array", !out.facts.changesObjects);
+      array ??= createArray(out, out.toCode(toArrayLiteral(items)));
       const target = array;
       if (isSpread) forEachItem(out, value, "spread", ({ item }) => pushItem(out, target, item));
       else pushItem(out, target, value);

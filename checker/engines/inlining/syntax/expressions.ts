@@ -3,7 +3,7 @@
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { choose, toCondition } from "../emit/branches.ts";
-import { toNamed } from "../emit/objects.ts";
+import { isUnnamed, toNamed } from "../emit/objects.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";
 import { constant, type Scope, UNKNOWN, type Value } from "../emit/values.ts";
 import { construct } from "../library/built-ins.ts";
@@ -55,7 +55,8 @@ const evaluateAssignment = (out: Evaluator, node: Untyped, scope: Scope): Value 
   const assign = (value: Value): Value => {
     target.set(value);
     // An object that was taken to have no other reference would now have two.
-    const isReusable = value.kind === "constant" || (value.kind === "computed" && !value.isFresh);
+    const isReusable =
+      value.kind === "constant" || (value.kind === "computed" && !isUnnamed(value));
     return isReusable ? value : UNKNOWN;
   };
   const operator = node.operator.slice(0, -1);

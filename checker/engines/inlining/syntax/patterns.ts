@@ -10,7 +10,7 @@ import { toOwnArray } from "../library/loops.ts";
 import { readMember, writeMember } from "../library/members.ts";
 import { callMethod } from "../library/method-calls.ts";
 import type { Evaluator } from "./evaluator.ts";
-import { lookUpName } from "./scopes.ts";
+import { findOwnName } from "./scopes.ts";
 
 /** A parameter counts as declared with `let`. */
 export type Binding = "const" | "let" | "assignment";
@@ -31,7 +31,7 @@ export const locateTarget = (out: Evaluator, node: Untyped, scope: Scope): Targe
     };
   }
   if (node.type !== "Identifier") refuseSyntax(node);
-  const variable = lookUpName(node.name, scope);
+  const variable = findOwnName(node.name, scope);
   if (typeof variable !== "string") return refuse(`it assigns ${node.name}, which is not its own`);
   out.changes++;
   return {

@@ -36,12 +36,15 @@ export const enterBlock = (statements: readonly Untyped[], outer: Scope): Scope 
   return scope;
 };
 
+/** Looks a name up in the scopes inside the outermost function. */
+export const findOwnName = (name: string, scope: Scope): Value | string | undefined =>
+  scope.names.get(name) ?? (scope.parent && findOwnName(name, scope.parent));
+
 /** Returns the value of a name, or the variable of the emitted code that holds it. */
 export const lookUpName = (name: string, scope: Scope): Value | string => {
-  const found = scope.names.get(name);
+  const found = findOwnName(name, scope);
   if (found === UNKNOWN) return refuse(`the value of ${name} is not known here`);
   if (found !== undefined) return found;
-  if (scope.parent) return lookUpName(name, scope.parent);
   if (scope.captured.has(name)) return constant(scope.captured.get(name));
   return name in globalThis
     ? constant(Reflect.get(globalThis, name))

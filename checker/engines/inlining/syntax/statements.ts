@@ -171,6 +171,7 @@ const runSwitch = (out: Evaluator, node: Untyped, outer: Scope, exits: Exits): b
     isReached ||= heads[i] === first;
     if (!isReached) continue;
     out.emit(`${heads[i]}: {`);
+    out.sampleFirstRuns();
     const isExit = out.emitBranch(() => runBlock(out, consequent, scope, { ...exits, onBreak }));
     out.emit("}");
     if (isExit && isKnown) break;
