@@ -150,7 +150,7 @@ export const findChannels = (network: NetworkSchema, { from, to }: Untyped): num
 
 /** Turns the argument of `clear` into a `where` query for each message type that it covers. */
 export const listClearedQueries = (network: NetworkSchema, pattern: Untyped = {}): Untyped[] => {
-  if (typeof pattern !== "object" || pattern === null || Array.isArray(pattern))
+  if (typeof pattern !== "object" || pattern === null || Symbol.iterator in pattern)
     throw new SpecError(
       "clear takes no argument, or a pattern such as { from: a, to: b }. To drop messages by a predicate, call clear(m) for each result of filter.",
     );

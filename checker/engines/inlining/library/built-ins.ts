@@ -4,7 +4,7 @@
 import { copyLiteral } from "../../../../specs/language/copy-literal.ts";
 import { equal } from "../../../../specs/language/equal.ts";
 import { explain } from "../../../../specs/language/explain.ts";
-import { toCondition } from "../emit/branches.ts";
+import { isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { toIndex, toNamed } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";
@@ -82,6 +82,8 @@ const callHasOwn: BuiltIn = (out, [object, key = UNDEFINED]) => {
 
 const callAssign: BuiltIn = (out, [first = UNDEFINED, ...sources]) => {
   const target = toNamed(out, first);
+  // It throws for a missing target, even if there is nothing to copy.
+  out.bailIf(String(isNullish(out, target)));
   for (const source of sources) {
     const fields = listSpreadFields(out, source) ?? refuse("Object.assign copies unknown fields");
     for (const [key, value] of fields) writeMember(out, target, constant(key), value);

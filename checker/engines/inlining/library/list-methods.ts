@@ -1,8 +1,16 @@
 // The methods of a list of the state that need no snapshot of it, or that change it.
+import { SEARCH_METHODS } from "../../../model/effects/checked-writes.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { toIndex } from "../emit/objects.ts";
 import { growList, readCell, readLength, toElement, writeCell } from "../emit/parts.ts";
-import { type StatePart, toPrimitive, UNDEFINED, UNKNOWN, type Value } from "../emit/values.ts";
+import {
+  isPrimitiveValue,
+  type StatePart,
+  toPrimitive,
+  UNDEFINED,
+  UNKNOWN,
+  type Value,
+} from "../emit/values.ts";
 import { emitSort } from "./callbacks.ts";
 import { readMember } from "./members.ts";
 
@@ -74,6 +82,17 @@ const emitMutator = (
   return result;
 };
 
+/**
+ * In an effect, `includes` and its kin read the fields of a row from what they look for, which may
+ * throw. runtime/methods.ts notices a wrong type by comparing it with a row, and an empty list has none.
+ */
+const requireRowIfEmpty = (out: Emitter, list: StatePart, sought: Value): void => {
+  if (!out.isEffect || isPrimitiveValue(sought)) return;
+  const code = out.toCode(sought, true);
+  const isRowNeeded = `${readLength(out, list)} === 0 && typeof ${code} === "object"`;
+  out.emit(`if (${isRowNeeded}) ${out.refer(list.place.coder)}.split(${code});`);
+};
+
 /** Returns undefined for a method that a list shares with other arrays. */
 export const callListMethod = (
   out: Emitter,
@@ -84,6 +103,7 @@ export const callListMethod = (
   if (name === "push") return emitPush(out, list, args);
   if (name === "at") return emitAt(out, list, args);
   if (name === "slice") return emitSlice(out, list, args);
+  if (SEARCH_METHODS.has(name)) requireRowIfEmpty(out, list, args[0] ?? UNDEFINED);
   const isMutator = /^(?:pop|shift|unshift|splice|reverse|fill|sort)$/.test(name);
   return isMutator ? emitMutator(out, list, name, args) : undefined;
 };

@@ -1,6 +1,7 @@
 // One set or network of the packed state, with twins as its members. Whatever is not done here is
 // left to the compiled engine's own accessor.
 
+import { isObject } from "../../../model/effects/checked-writes.ts";
 import { addressReply } from "../../../model/schema/endpoints.ts";
 import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
 import { createBitsetAccessors } from "../../compiled/state/accessors/bitset-accessors.ts";
@@ -24,7 +25,7 @@ import {
 import { bail } from "./bail.ts";
 import type { TwinCoder } from "./coders.ts";
 import { toPlain } from "./helpers.ts";
-import { toOriginal } from "./twins.ts";
+import { isTwin, listContent, toOriginal } from "./twins.ts";
 
 type CollectionLayout = BitsetLayout | SlotsLayout | QueuesLayout;
 
@@ -44,6 +45,12 @@ const createDraft = (part: CollectionLayout, store: WordStore): Untyped => {
   if (part.kind === "slots") return createSlotsAccessors(part, store).draft;
   return createQueuesAccessors(part, store).draft;
 };
+
+/** Whether a snapshot or an editable row is anywhere in the value. */
+const holdsCopy = (value: Untyped): boolean =>
+  isObject(value) &&
+  !isTwin(value) &&
+  (value.$ !== undefined || listContent(value).some(holdsCopy));
 
 export class PackedCollection {
   readonly #accessor: Untyped;
@@ -152,9 +159,18 @@ export class PackedCollection {
     return rank < 0 ? bail() : rank;
   }
 
+  /**
+   * Returns what the accessor is to look for. A part of the state throws if it is asked for a field
+   * that it lacks, but its copy does not. So a copy of the wrong type bails.
+   */
+  #toSought(value: unknown): unknown {
+    if (holdsCopy(value)) this.#coder.split(value);
+    return toOriginal(value);
+  }
+
   has(value: unknown): boolean {
     const rank = this.#findRank(value);
-    return rank < 0 ? this.#accessor.has(toOriginal(value)) : this.#hasRank(rank);
+    return rank < 0 ? this.#accessor.has(this.#toSought(value)) : this.#hasRank(rank);
   }
 
   #hasRank(rank: number): boolean {
@@ -191,7 +207,7 @@ export class PackedCollection {
     if (rank >= 0 && part.kind === "bits")
       CURRENT[(part.firstBit + rank) >> 5] &= ~(1 << (part.firstBit + rank));
     else if (rank >= 0 && this.#slots !== undefined) this.#slots.takeRank(rank);
-    else this.#accessor.remove(toOriginal(value));
+    else this.#accessor.remove(this.#toSought(value));
   }
 
   consume(message: unknown): void {
@@ -205,7 +221,7 @@ export class PackedCollection {
   }
 
   countCopies(message: unknown): number {
-    return this.#accessor.copies(toOriginal(message));
+    return this.#accessor.copies(this.#toSought(message));
   }
 
   clear(pattern?: unknown): void {

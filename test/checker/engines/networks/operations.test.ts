@@ -96,6 +96,8 @@ describe.for([
     [{ type: "Pot" }, /net.clear: unknown message type Pot/],
     [{ type: "Put", itme: 1 }, /net.clear: Put messages have no field itme/],
     [[], /clear takes no argument, or a pattern/],
+    [new Set([1]), /clear takes no argument, or a pattern/],
+    [new Map(), /clear takes no argument, or a pattern/],
     [() => true, /clear takes no argument, or a pattern/],
   ] as const)("rejects clear(%j) in both engines", ([pattern, message]) => {
     const model = withoutAudits(buildModel(createPipe(clearing(pattern))));
