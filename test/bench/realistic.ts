@@ -10,12 +10,14 @@ const MAX_STATES = 500_000;
 
 /** Copies the specs, so that each build runs them with its own language, as it would for a user. */
 export const readSpecs = (): Record<string, string> => {
-  const models = readdirSync(join(import.meta.dirname, "realistic"));
+  const listModels = (folder: string) =>
+    readdirSync(join(import.meta.dirname, folder)).map((name) => `${folder}/${name}`);
   const names = [
     "realistic.specs.ts",
     "long.specs.ts",
+    "logs.specs.ts",
     "credit-holds.ts",
-    ...models.map((name) => `realistic/${name}`),
+    ...["realistic", "logs"].flatMap(listModels),
   ];
   return Object.fromEntries(
     names.map((name) => {

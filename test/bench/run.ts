@@ -17,6 +17,7 @@ import { benchDatabase } from "./database.ts";
 import { type Figures, generatedPerSecond, median, statesPerSecond } from "./figures.ts";
 import { benchHistories } from "./histories.ts";
 import { benchLockstep } from "./lockstep.ts";
+import { benchLogs } from "./logs.ts";
 import { benchElections, benchMerged } from "./merged.ts";
 import { preparePeers } from "./peers.ts";
 import { benchPlanSpeed } from "./plans.ts";
@@ -82,9 +83,12 @@ if (values.only === "elections") process.exit();
 if (values.only === "cores" || values.only === "")
   console.log(`${benchCores(runs, getRelease())}\n`);
 if (values.only === "cores") process.exit();
-const [benchmark, secondCoreRows = ""] = values.only.split("/");
+const [benchmark, selectedRows = ""] = values.only.split("/");
+if (benchmark === "logs" || values.only === "")
+  console.log(`${benchLogs(runs, getRelease(), selectedRows)}\n`);
+if (benchmark === "logs") process.exit();
 if (benchmark === "second-core" || values.only === "")
-  console.log(`${benchSecondCore(runs, secondCoreRows)}\n`);
+  console.log(`${benchSecondCore(runs, selectedRows)}\n`);
 if (benchmark === "second-core") process.exit();
 const isForHistories = values.only.startsWith("histor");
 if (isForHistories || values.only === "") benchHistories(runs);

@@ -2,7 +2,8 @@ import { type Figures, generatedPerSecond, statesPerSecond } from "./figures.ts"
 import { type Row, startUp } from "./rows.ts";
 import { abbreviate } from "./table.ts";
 
-const formatVerdict = (met: boolean, text: string) => `${met ? "met    " : "NOT MET"}  ${text}`;
+export const formatVerdict = (met: boolean, text: string): string =>
+  `${met ? "met    " : "NOT MET"}  ${text}`;
 
 /** Reports whether a row meets its targets. They are never asserted, because timings are flaky. */
 export const formatTargets = (
