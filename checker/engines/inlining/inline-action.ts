@@ -7,7 +7,7 @@ import type { StepSink } from "../compiled/memo/memoized-actions.ts";
 import type { InlinedAction, Refusal } from "../compiled/memo/translator.ts";
 import { UNCATCHABLE } from "../compiled/state/encoding/errors.ts";
 import { clearLosses } from "../compiled/state/encoding/losses.ts";
-import { pickItem } from "./emit/bits.ts";
+import { pickItem } from "./emit/ranks.ts";
 import { refuse } from "./emit/refusals.ts";
 import { constant, isBoolean, toNamedLiteral, type Value } from "./emit/values.ts";
 import type { InliningContext } from "./inlining-context.ts";

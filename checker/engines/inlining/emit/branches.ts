@@ -1,8 +1,11 @@
 // Emits tests, and joins the values of several branches into one.
 import type { Code } from "./code-writer.ts";
 import type { Emitter } from "./emitter.ts";
+import { isPackedNullish } from "./packed-values.ts";
+import { decodeRank, findSmallDomain, isTabled, pickValue } from "./ranks.ts";
 import { refuse } from "./refusals.ts";
 import {
+  type Computed,
   type Condition,
   isBoolean,
   isOwnObject,
@@ -21,6 +24,9 @@ export const isNullish = (out: Emitter, value: Value): Condition => {
   if (value.kind === "constant") return value.value === undefined || value.value === null;
   if (value.kind !== "computed" && value.kind !== "unknown") return false;
   if (isBoolean(value) || isOwnObject(value)) return false;
+  const known =
+    value.kind === "computed" && value.packed ? isPackedNullish(value.packed) : undefined;
+  if (known !== undefined) return known;
   const code = out.toCode(value);
   return `(${code} === undefined || ${code} === null)`;
 };
@@ -80,14 +86,45 @@ export class Join {
       const readAt = Math.min(...parts.map((part) => part.readAt));
       return { ...parts[0], index: this.#variable, readAt };
     }
+    const origin = values
+      .filter((one) => one.kind === "computed")
+      .find((one) => one.origin)?.origin;
+    const ranked = this.#joinPacked(values) ?? this.#joinDomains(values);
+    if (ranked !== undefined) return { ...ranked, origin };
     this.#assign((value) => this.#out.toCode(value));
     const type = values.every(isBoolean) ? "boolean" : "primitive";
     return {
       kind: "computed",
       code: this.#variable,
       type: values.every(isPrimitiveValue) ? type : undefined,
-      origin: values.filter((one) => one.kind === "computed").find((one) => one.origin)?.origin,
+      origin,
     };
+  }
+
+  /** Joins the ranks of objects of one type, some of which may be undefined. */
+  #joinPacked(values: readonly Value[]): Computed | undefined {
+    const present = values.filter((one) => one.kind !== "constant" || one.value !== undefined);
+    const all = present.map((one) => (one as Computed).packed);
+    const coder = all[0]?.coder;
+    if (coder === undefined || all.some((packed) => packed?.coder !== coder)) return undefined;
+    this.#assign((value) => (value as Computed).packed?.rank ?? "-1");
+    const mayBeUndefined = present.length < values.length || all.some((one) => one!.mayBeUndefined);
+    return decodeRank(this.#out, coder, this.#variable, mayBeUndefined);
+  }
+
+  /** Joins the ranks of strings, so that the result can still choose a key or be compared by its rank. */
+  #joinDomains(values: readonly Value[]): Computed | undefined {
+    const domains = values.map((one) =>
+      one.kind === "constant" ? [one.value] : findSmallDomain(one),
+    );
+    const union = [...new Set(domains.flat())];
+    const hasString = union.some((one) => typeof one === "string");
+    if (domains.includes(undefined) || !hasString || !union.every(isTabled)) return undefined;
+    this.#assign((value) => {
+      const ranks = domains[values.indexOf(value)]!.map((one) => union.indexOf(one));
+      return this.#out.lookUp(ranks, (value as Computed).rank ?? "0");
+    });
+    return pickValue(this.#out, union, this.#variable);
   }
 
   #assign(toCode: (value: Value) => string): void {

@@ -231,7 +231,6 @@ export const requireUnreserved = (name: string): void => {
 /** Lists code for what may be objects in a value that the function can reach in another way. */
 export const listSharedObjects = (value: Value): string[] => {
   if (value.kind === "literal") return [...value.fields.values()].flatMap(listSharedObjects);
-  return value.kind === "computed" && !isPrimitiveValue(value) && !value.isFresh
-    ? [value.code]
-    : [];
+  if (value.kind !== "computed" || isPrimitiveValue(value)) return [];
+  return value.isFresh || value.packed ? [] : [value.code];
 };

@@ -2,8 +2,9 @@
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
 import { isMutable } from "../runtime/open-rows.ts";
 import type { Place } from "../runtime/places.ts";
-import { decodeRank, readBits, toFlatIndex, toValidRank, writeBits } from "./bits.ts";
+import { readBits, toFlatIndex, writeBits } from "./bits.ts";
 import { type Emitter, listSharedObjects } from "./emitter.ts";
+import { decodeRank, toValidRank } from "./ranks.ts";
 import { refuse } from "./refusals.ts";
 import {
   type Computed,

@@ -1,10 +1,19 @@
 import { isDomain } from "../../../loader/captures/recognize.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
+import type { TwinCoder } from "../runtime/coders.ts";
 import type { Place } from "../runtime/places.ts";
 
 export interface Constant {
   readonly kind: "constant";
   readonly value: Untyped;
+}
+
+/** An immutable object whose rank is known. */
+export interface PackedValue {
+  readonly coder: TwinCoder;
+  readonly rank: string;
+  /** Whether the rank may be -1, which stands for undefined, as after the end of a list. */
+  readonly mayBeUndefined: boolean;
 }
 
 export interface Computed {
@@ -16,6 +25,7 @@ export interface Computed {
   /** Set if it is known to be `domain[rank]`. */
   readonly domain?: readonly unknown[];
   readonly rank?: string;
+  readonly packed?: PackedValue;
   /** Whether it is an array that nothing else refers to, although something may to its elements. */
   readonly isTemporary?: boolean;
   /** Whether nothing else refers to it or to anything mutable in it. */

@@ -2,12 +2,15 @@
 // effect may go on to change that.
 
 import { findUnknownField } from "../../../model/schema/type-check.ts";
-import { toRank, toValidRank } from "../emit/bits.ts";
+import { choose } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
-import { createArray } from "../emit/objects.ts";
+import { createArray, toNamed } from "../emit/objects.ts";
+import { toRank, toValidRank } from "../emit/ranks.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
+  constant,
   isPrimitiveValue,
+  isStatic,
   type StatePart,
   toArrayLiteral,
   UNDEFINED,
@@ -16,6 +19,7 @@ import {
 import type { Place } from "../runtime/places.ts";
 import { isPrimitiveType } from "../runtime/rank-source.ts";
 import { forEachItem, toOwnArray } from "./loops.ts";
+import { readMember } from "./members.ts";
 import { referToCollection } from "./sequences.ts";
 
 /** Whether the place is a set of primitives with one bit for each. */
@@ -28,13 +32,48 @@ const locateBit = (out: Emitter, { place, index }: StatePart, rank: string): str
   return out.save(`${out.lookUp(firstBits, index)} + ${rank}`);
 };
 
+/**
+ * Calls a method of the part's `PackedCollection` that takes a member, and returns code for its result.
+ * A narrow member is ranked here, where a literal need not be allocated.
+ */
+const callWithMember = (out: Emitter, part: StatePart, method: string, member: Value): string => {
+  const { coder } = part.place;
+  const collection = referToCollection(out, part);
+  if (!coder.isNarrow) return out.save(`${collection}.${method}(${out.toCode(member, true)})`);
+  const rank = toRank(out, coder, member);
+  const result = choose(
+    out,
+    `${rank} >= 0`,
+    () => out.compute(`${collection}.${method}Rank(${rank})`),
+    () => out.compute(`${collection}.${method}(${out.toCode(member, true)})`),
+  );
+  return out.toCode(result);
+};
+
+/** `put`, `remove` or `consume` */
+const changeMember = (out: Emitter, part: StatePart, method: string, member: Value): Value => {
+  out.noteWrite(part);
+  callWithMember(out, part, method, member);
+  return UNDEFINED;
+};
+
+/** `network.reply(request, response)` */
+const emitReply = (out: Emitter, network: StatePart, args: readonly Value[]): Value => {
+  const [request = UNDEFINED, response = UNDEFINED] = args;
+  // Without `between`, the types of the two messages must be checked to fit.
+  if (!network.place.schema.between || response.kind !== "literal" || isStatic(response))
+    return emitChange(out, network, "reply", args);
+  const named = toNamed(out, request);
+  const [from, to] = ["to", "from"].map((end) => readMember(out, named, constant(end)));
+  const fields = new Map(response.fields).set("from", from).set("to", to);
+  changeMember(out, network, "consume", named);
+  return changeMember(out, network, "put", { kind: "literal", isArray: false, fields });
+};
+
 const emitHas = (out: Emitter, part: StatePart, member: Value): Value => {
   const { place } = out.use(part, true);
   if (!isSimpleSet(place))
-    return out.compute(
-      `${referToCollection(out, part)}.has(${out.toCode(member, true)})`,
-      "boolean",
-    );
+    return { kind: "computed", code: callWithMember(out, part, "has", member), type: "boolean" };
   const rank = toRank(out, place.coder, member);
   const bit = locateBit(out, part, rank);
   return out.compute(`${rank} >= 0 && (WORDS[${bit} >> 5] >> ${bit} & 1) === 1`, "boolean");
@@ -77,7 +116,7 @@ const callSetMethod = (
   const result = name === "delete" ? emitHas(out, set, member) : UNDEFINED;
   const canOverflow = name === "add" && schema.atMost < parts[0].size;
   if (isSimpleSet(set.place) && !canOverflow) emitBitChange(out, set, name === "add", member);
-  else emitChange(out, set, name === "add" ? "put" : "remove", [member]);
+  else changeMember(out, set, name === "add" ? "put" : "remove", member);
   return result;
 };
 
@@ -90,16 +129,18 @@ const callNetworkMethod = (
   const [first = UNDEFINED] = args;
   if (name === "where") return selectMessages(out, network, first);
   if (network.place.schema.discipline === "sent")
-    return name === "add" ? emitChange(out, network, "put", args) : undefined;
+    return name === "add" ? changeMember(out, network, "put", first) : undefined;
   switch (name) {
     case "copies": {
       const collection = referToCollection(out, out.use(network, true));
       return out.compute(`${collection}.countCopies(${out.toCode(first, true)})`, "primitive");
     }
     case "send":
-      return emitChange(out, network, "put", args);
+      return changeMember(out, network, "put", first);
     case "consume":
+      return changeMember(out, network, "consume", first);
     case "reply":
+      return emitReply(out, network, args);
     case "clear":
       return emitChange(out, network, name, args);
     default:

@@ -1,10 +1,10 @@
 // Reads and assigns `object[key]`.
 
-import { isArrayMap, isPartialMap } from "../../../model/schema/schema.ts";
+import { isArrayMap, isPartialMap, type Untyped } from "../../../model/schema/schema.ts";
 import { choose } from "../emit/branches.ts";
-import type { Emitter } from "../emit/emitter.ts";
-import { requireUnreserved } from "../emit/emitter.ts";
+import { type Emitter, requireUnreserved } from "../emit/emitter.ts";
 import { toIndex, toKey } from "../emit/objects.ts";
+import { findPackedSet, listMemberRanks, readPackedField } from "../emit/packed-values.ts";
 import {
   assignChild,
   findKey,
@@ -15,6 +15,7 @@ import {
   toElement,
   writeCell,
 } from "../emit/parts.ts";
+import { tabulate } from "../emit/ranks.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
@@ -29,8 +30,9 @@ import {
 import type { Place } from "../runtime/places.ts";
 import { toKeyOrder } from "../runtime/twins.ts";
 import { readConstantMember } from "./constants.ts";
+import { findConstantRecord } from "./folding.ts";
 import { readThroughProxy, writeThroughProxy } from "./proxies.ts";
-import { listMembers, listPresent } from "./sequences.ts";
+import { countMembers, listPresent } from "./sequences.ts";
 
 /** Whether the place is a map with `has`, `get`, `set` and so on. */
 export const hasMapMethods = ({ isMap, schema }: Place): boolean => isMap && isPartialMap(schema);
@@ -41,6 +43,8 @@ export const readMember = (out: Emitter, object: Value, key: Value): Value => {
   if (isKnown && object.kind === "literal") return readLiteralMember(object, key.value);
   if (object.kind === "proxy") return readThroughProxy(out, object, key);
   if (object.kind === "part") return readPartMember(out, object, key);
+  const quick = isKnown ? readKnownMember(out, object, key.value) : readFromTable(out, object, key);
+  if (quick !== undefined) return quick;
   const code = out.toCode(object);
   const name = isKnown && typeof key.value === "string" ? key.value : undefined;
   if (name === "length" && object.kind === "computed" && object.type === "array")
@@ -49,6 +53,20 @@ export const readMember = (out: Emitter, object: Value, key: Value): Value => {
   const member = out.compute(`${code}[${property}]`);
   out.emit(`if (${member.code} === undefined) checkMissing(${code}, ${property});`);
   return { ...member, origin: name ?? (object as Computed).origin };
+};
+
+/** Reads a member of a value whose rank is known. */
+const readKnownMember = (out: Emitter, object: Value, key: PropertyKey): Value | undefined => {
+  const set = key === "size" ? findPackedSet(out, object) : undefined;
+  if (set !== undefined) return out.compute(`${listMemberRanks(out, set)}.length`, "primitive");
+  if (typeof key === "symbol") return undefined;
+  return readPackedField(out, object, String(key)) ?? tabulate(out, object, (text) => text[key]);
+};
+
+/** `TABLE[key]`, where the key has few values. */
+const readFromTable = (out: Emitter, object: Value, key: Value): Value | undefined => {
+  const table: Untyped = findConstantRecord(object);
+  return table && tabulate(out, key, (name) => table[name]);
 };
 
 const readLiteralMember = ({ fields, isArray }: Literal, key: unknown): Value => {
@@ -67,7 +85,7 @@ const readPartMember = (out: Emitter, part: StatePart, key: Value): Value => {
   const name = key.kind === "constant" ? key.value : undefined;
   if (place.isCollection)
     return name === "size"
-      ? out.compute(`${listMembers(out, part)}.length`, "primitive")
+      ? out.compute(`${countMembers(out, part)}`, "primitive")
       : refuse("a method is used as a value");
   if (place.kind === "list")
     return name === "length" ? toPrimitive(readLength(out, part)) : readElement(out, part, key);

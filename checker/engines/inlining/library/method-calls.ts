@@ -3,11 +3,14 @@
 import { isDomain } from "../../../loader/captures/recognize.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";
+import { findPackedSet, hasPackedMember } from "../emit/packed-values.ts";
+import { tabulate } from "../emit/ranks.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
   constant,
   isOwnObject,
+  isPrimitiveValue,
   type StatePart,
   toArrayLiteral,
   type Value,
@@ -42,6 +45,26 @@ const callPartMethod = (
   if (place.names.includes(name)) refuse(`a key hides the method ${name}`);
   if (place.isCollection) return callCollectionMethod(out, part, name, args);
   return (place.kind === "list" ? callListMethod : callMapMethod)(out, part, name, args);
+};
+
+/** `has` and `includes`, where they need no call. */
+const testMembership = (
+  out: Emitter,
+  target: Value,
+  name: string,
+  args: readonly Value[],
+): Value | undefined => {
+  const [sought] = args;
+  if (args.length !== 1 || !isPrimitiveValue(sought)) return undefined;
+  const set = name === "has" ? findPackedSet(out, target) : undefined;
+  if (set !== undefined) return hasPackedMember(out, set, sought);
+  if (name !== "includes") return undefined;
+  if (target.kind === "constant" && isPlainArray(target.value))
+    return tabulate(out, sought, (one) => target.value.includes(one));
+  if (target.kind !== "computed") return undefined;
+  // A call of its own lets V8 specialize it to this list.
+  out.bailIf(`typeof ${target.code} !== "string" && !Array.isArray(${target.code})`);
+  return out.compute(`${target.code}.includes(${out.toCode(sought)})`, "boolean");
 };
 
 /** Returns what `entries`, `keys` or `values` of an array would give, as an array. */
@@ -121,7 +144,7 @@ export const callMethod = (
   const result =
     target.kind === "part"
       ? callPartMethod(out, target, name, args)
-      : foldMethod(target, name, args);
+      : (foldMethod(target, name, args) ?? testMembership(out, target, name, args));
   if (result !== undefined) return result;
   if (takesCallback(name)) return callWithCallback(out, target, name, args);
   if (isUsedUp && /^(?:entries|keys|values)$/.test(name)) return listIterated(out, target, name);

@@ -3,10 +3,17 @@
 import { isDomain } from "../../../loader/captures/recognize.ts";
 import { hasMissingKeys, isArrayMap } from "../../../model/schema/schema.ts";
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
-import { pickItem, pickValue, readBits, toFlatIndex } from "../emit/bits.ts";
+import { readBits, toFlatIndex } from "../emit/bits.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { createArray } from "../emit/objects.ts";
+import {
+  findPackedSet,
+  listMemberRanks,
+  MAX_TABLED_BITS,
+  type SmallSet,
+} from "../emit/packed-values.ts";
 import { readCell, readChild, readLength } from "../emit/parts.ts";
+import { decodeRank, pickItem, pickValue } from "../emit/ranks.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
@@ -39,31 +46,34 @@ const requireSetMethod = (purpose: LoopPurpose): void => {
   if (!isQuantifier(purpose) && !isIteration(purpose)) refuse(`a set has no ${purpose}`);
 };
 
-/** A set with at most this many possible members gets a table of its member lists. */
-const MAX_TABLED_BITS = 8;
-
 /** Returns code for the `PackedCollection` of a set or a network. */
 export const referToCollection = (out: Emitter, { place, index }: StatePart): string =>
   isNumeral(index)
     ? out.refer(place.collections[Number(index)])
     : `${out.refer(place.collections)}[${index}]`;
 
-/** Returns code for an array of the members of a set or a network. It must not be changed. */
-export const listMembers = (out: Emitter, part: StatePart): string => {
+/** Reads a set of the state, if it has a few primitives and lies in one word. */
+const readSmallSet = (out: Emitter, part: StatePart): SmallSet | undefined => {
   const { place, index } = out.use(part, true);
+  if (place.kind !== "bits" || !isPrimitiveType(place.elementType)) return undefined;
   const fields = place.parts.map(({ firstBit, size }) => ({
     word: firstBit >> 5,
     shift: firstBit & 31,
     width: size,
   }));
   const fits = ({ shift, width }: BitField) => width <= MAX_TABLED_BITS && shift + width <= 32;
-  if (place.kind !== "bits" || !fields.every(fits))
-    return out.save(`${referToCollection(out, part)}.listAll()`);
-  const members = Array.from({ length: fields[0].width }, (_, rank) => place.coder.decode(rank));
-  const table = Array.from({ length: 2 ** members.length }, (_, bits) =>
-    members.filter((_, i) => (bits >> i) & 1),
-  );
-  return out.save(`${out.refer(table)}[${readBits(out, place, fields, index)}]`);
+  if (!fields.every(fits)) return undefined;
+  return { bits: readBits(out, place, fields, index), members: place.coder };
+};
+
+/** Returns code for an array of the members of a set or a network. It must not be changed. */
+const listMembers = (out: Emitter, part: StatePart): string =>
+  out.save(`${referToCollection(out, out.use(part, true))}.listAll()`);
+
+/** Returns code for the `size` of a set or a network. */
+export const countMembers = (out: Emitter, part: StatePart): string => {
+  const set = readSmallSet(out, part);
+  return `${set ? listMemberRanks(out, set) : listMembers(out, part)}.length`;
 };
 
 /** Lists the keys, values or entries of a map of optional values, without the missing ones. */
@@ -96,11 +106,22 @@ const overValues = (out: Emitter, values: readonly unknown[], isSet: boolean): S
   isSet,
 });
 
+const overSmallSet = (out: Emitter, set: SmallSet): Sequence => {
+  const ranks = listMemberRanks(out, set);
+  return {
+    readLength: () => out.save(`${ranks}.length`),
+    readItem: (index) => decodeRank(out, set.members, out.save(`${ranks}[${index}]`)),
+    isSet: true,
+  };
+};
+
 const overPart = (out: Emitter, part: StatePart, purpose: LoopPurpose): Sequence => {
   const { place, window } = part;
   const { schema } = place;
   if (place.isCollection) {
     if (purpose !== "forEach" || schema.kind !== "set") requireSetMethod(purpose);
+    const set = readSmallSet(out, part);
+    if (set !== undefined) return overSmallSet(out, set);
     const type = isPrimitiveType(place.elementType) ? "primitive" : undefined;
     return overArray(out, listMembers(out, part), true, { type });
   }
@@ -160,5 +181,6 @@ export const toSequence = (out: Emitter, value: Value, purpose: LoopPurpose): Se
   }
   if (value.kind === "constant" && isPlainArray(value.value) && purpose !== "count")
     return overValues(out, value.value, false);
-  return overObject(out, value, purpose);
+  const set = isQuantifier(purpose) || isIteration(purpose) ? findPackedSet(out, value) : undefined;
+  return set ? overSmallSet(out, set) : overObject(out, value, purpose);
 };

@@ -6,7 +6,8 @@ import { type Codec, createCodec, isNarrow } from "../../compiled/state/encoding
 import { CURRENT } from "../../compiled/state/encoding/words.ts";
 import { bail } from "./bail.ts";
 import { compileTwinRank } from "./rank-source.ts";
-import { toOriginal, toTwin } from "./twins.ts";
+import { compileTwinSplit, type Split } from "./split-source.ts";
+import { toTwin } from "./twins.ts";
 
 /** A type with more values than this has a direct-mapped cache of this size. */
 const TABLE_BITS = 14;
@@ -64,6 +65,7 @@ export class TwinCoder {
   readonly size: number;
   /** Returns -1 outside the domain. Narrow types only. */
   readonly rank: (value: unknown) => number;
+  readonly splitInto: Split;
   readonly #coders: TwinCoders;
   /** The fields of all variants. */
   readonly #names: readonly string[] | undefined;
@@ -81,6 +83,10 @@ export class TwinCoder {
     if (schema.kind === "variants")
       this.#names = [...new Set(["type", ...Object.values(schema.shapes).flatMap(Object.keys)])];
     this.rank = this.isNarrow ? compileTwinRank(this, coders.get) : bail;
+    const { rank } = this;
+    this.splitInto = this.isNarrow
+      ? (value, ranks, at) => (ranks[at] = rank(value)) >= 0
+      : compileTwinSplit(this, coders.get);
   }
 
   /** The twins that are decoded so far, by rank. Undefined if the type is too large for that. */
@@ -145,11 +151,7 @@ export class TwinCoder {
 
   /** Returns the rank of each component, or bails. The next call overwrites them. */
   split(value: unknown): readonly number[] {
-    const ranks = this.#ranks;
-    const isValid = this.isNarrow
-      ? (ranks[0] = this.rank(value)) >= 0
-      : this.codec.split(toOriginal(value), ranks, 0);
-    return isValid ? ranks : bail();
+    return this.splitInto(value, this.#ranks, 0) ? this.#ranks : bail();
   }
 
   /** Returns the twin of what the state would store for a value. */

@@ -1,12 +1,18 @@
 // One set or network of the packed state, with twins as its members. Whatever is not done here is
 // left to the compiled engine's own accessor.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import { addressReply } from "../../../model/schema/endpoints.ts";
+import { areSameItems, isObject } from "../../../model/effects/checked-writes.ts";
+import { addressReply, findChannel } from "../../../model/schema/endpoints.ts";
 import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
 import { createBitsetAccessors } from "../../compiled/state/accessors/bitset-accessors.ts";
 import { createQueuesAccessors } from "../../compiled/state/accessors/queue-accessors.ts";
-import { createSlots, hasNarrowSlots, type Slots } from "../../compiled/state/accessors/slots.ts";
+import { PackedQueue, type Queue } from "../../compiled/state/accessors/queues.ts";
+import {
+  createSlots,
+  hasNarrowSlots,
+  type Slots,
+  WideSlots,
+} from "../../compiled/state/accessors/slots.ts";
 import { createSlotsAccessors } from "../../compiled/state/accessors/slots-accessors.ts";
 import { readField } from "../../compiled/state/encoding/bit-fields.ts";
 import type {
@@ -15,6 +21,7 @@ import type {
   SlotsLayout,
 } from "../../compiled/state/encoding/layout.ts";
 import { LOSSES } from "../../compiled/state/encoding/losses.ts";
+import type { Row } from "../../compiled/state/encoding/member-ranks.ts";
 import {
   BEFORE,
   beforeStore,
@@ -59,8 +66,11 @@ export class PackedCollection {
   /** Pairs of a word and the collection's bits there. */
   readonly #masks: Int32Array;
   readonly #words: Int32Array;
-  /** Set if a member and its count fit in a word. */
-  readonly #slots: Required<Slots> | undefined;
+  /** Slots are narrow if a member and its count fit in a word. */
+  readonly #narrowSlots: Required<Slots> | undefined;
+  readonly #wideSlots: WideSlots | undefined;
+  readonly #queues: readonly Queue[] = [];
+  readonly #row: number[] = [];
   /** Two are kept, because a search goes back and forth between a state and its successors. */
   #last: DecodedMembers;
   #other: DecodedMembers;
@@ -75,7 +85,10 @@ export class PackedCollection {
     const store = isBefore ? beforeStore : currentStore;
     this.#accessor = createDraft(part, store);
     if (part.kind === "slots" && hasNarrowSlots(part))
-      this.#slots = createSlots(part, store).slots as Required<Slots>;
+      this.#narrowSlots = createSlots(part, store).slots as Required<Slots>;
+    else if (part.kind === "slots") this.#wideSlots = new WideSlots(part, store);
+    else if (part.kind === "queues")
+      this.#queues = part.queues.map((_, i) => new PackedQueue(part, i, store));
   }
 
   /** Lists the members, with a message repeated for each copy. */
@@ -149,16 +162,6 @@ export class PackedCollection {
     }
   }
 
-  /** Returns -1 for a value that is wide, or outside the domain. */
-  #findRank(value: unknown): number {
-    return this.#coder.isNarrow ? this.#coder.rank(value) : -1;
-  }
-
-  #requireRank(value: unknown): number {
-    const rank = this.#coder.rank(value);
-    return rank < 0 ? bail() : rank;
-  }
-
   /**
    * Returns what the accessor is to look for. A part of the state throws if it is asked for a field
    * that it lacks, but its copy does not. So a copy of the wrong type bails.
@@ -168,12 +171,14 @@ export class PackedCollection {
     return toOriginal(value);
   }
 
+  /** The accessor knows which values outside the domain are an error. */
   has(value: unknown): boolean {
-    const rank = this.#findRank(value);
-    return rank < 0 ? this.#accessor.has(this.#toSought(value)) : this.#hasRank(rank);
+    const row = this.#row;
+    if (!this.#coder.splitInto(value, row, 0)) return this.#accessor.has(this.#toSought(value));
+    return this.listAll().includes(this.#coder.join(row));
   }
 
-  #hasRank(rank: number): boolean {
+  hasRank(rank: number): boolean {
     if (this.#part.kind !== "bits") return this.listAll().includes(this.#coder.decode(rank));
     const bit = this.#part.firstBit + rank;
     return ((this.#words[bit >> 5] >>> bit) & 1) === 1;
@@ -181,16 +186,31 @@ export class PackedCollection {
 
   /** `add` or `send` */
   put(value: unknown): void {
+    const row = this.#coder.split(value);
+    if (this.#coder.isNarrow) this.putRank(row[0]);
+    else this.#putRow(row);
+  }
+
+  putRank(rank: number): void {
     const part = this.#part;
-    if (part.kind === "bits") this.#setBit(part, this.#requireRank(value));
-    else if (this.#slots === undefined)
-      this.#accessor[part.kind === "queues" ? "send" : "add"](toOriginal(value));
-    else if (!this.#slots.putRank(this.#requireRank(value))) this.#overflow();
+    if (part.kind === "bits") this.#setBit(part, rank);
+    else if (this.#narrowSlots === undefined) this.#putRow([rank]);
+    else if (!this.#narrowSlots.putRank(rank)) this.#overflow();
+  }
+
+  #putRow(row: Row): void {
+    const fits = this.#wideSlots ? this.#wideSlots.putRow(row) : this.#findQueue(row).push(row);
+    if (!fits) this.#overflow();
+  }
+
+  #findQueue(row: Row): Queue {
+    const message = toOriginal(this.#coder.join(row));
+    return this.#queues[findChannel(this.#part.schema as NetworkSchema, message)];
   }
 
   #setBit({ schema: { atMost }, size, firstBit }: BitsetLayout, rank: number): void {
     const isBounded = atMost !== undefined && atMost < size;
-    if (isBounded && !this.#hasRank(rank) && this.listAll().length >= atMost) bail();
+    if (isBounded && !this.hasRank(rank) && this.listAll().length >= atMost) bail();
     CURRENT[(firstBit + rank) >> 5] |= 1 << (firstBit + rank);
   }
 
@@ -202,17 +222,36 @@ export class PackedCollection {
   }
 
   remove(value: unknown): void {
-    const rank = this.#findRank(value);
-    const part = this.#part;
-    if (rank >= 0 && part.kind === "bits")
-      CURRENT[(part.firstBit + rank) >> 5] &= ~(1 << (part.firstBit + rank));
-    else if (rank >= 0 && this.#slots !== undefined) this.#slots.takeRank(rank);
+    const row = this.#row;
+    if (this.#wideSlots && this.#coder.splitInto(value, row, 0)) this.#wideSlots.takeRow(row);
     else this.#accessor.remove(this.#toSought(value));
   }
 
+  removeRank(rank: number): void {
+    const part = this.#part;
+    if (part.kind === "bits")
+      CURRENT[(part.firstBit + rank) >> 5] &= ~(1 << (part.firstBit + rank));
+    else if (this.#narrowSlots) this.#narrowSlots.takeRank(rank);
+    else this.#wideSlots!.takeRow([rank]);
+  }
+
   consume(message: unknown): void {
-    if (this.#slots === undefined) this.#accessor.consume(toOriginal(message));
-    else if (!this.#slots.takeRank(this.#requireRank(message))) bail();
+    const row = this.#coder.split(message);
+    if (this.#coder.isNarrow) this.consumeRank(row[0]);
+    else this.#consumeRow(row);
+  }
+
+  consumeRank(rank: number): void {
+    if (this.#narrowSlots === undefined) this.#consumeRow([rank]);
+    else if (!this.#narrowSlots.takeRank(rank)) bail();
+  }
+
+  #consumeRow(row: Row): void {
+    if (this.#wideSlots) return this.#wideSlots.takeRow(row) ? undefined : bail();
+    const queue = this.#findQueue(row);
+    const { head } = queue;
+    if (head === undefined || !areSameItems(head, row)) bail();
+    queue.shift(row);
   }
 
   reply(request: unknown, response: unknown): void {

@@ -1,5 +1,6 @@
 // Emits operators. Twins are ordinary values, so most operators are simply copied.
 
+import { areSameItems } from "../../../model/effects/checked-writes.ts";
 import { choose, isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { refuse } from "../emit/refusals.ts";
@@ -50,7 +51,8 @@ const applyEquality = (out: Emitter, operator: string, left: Value, right: Value
     one.kind === "computed" &&
     other.kind === "computed" &&
     one.domain &&
-    one.domain === other.domain;
+    other.domain &&
+    areSameItems(one.domain, other.domain);
   if (isStrict && haveOneDomain)
     return out.compute(`${one.rank} ${operator} ${other.rank}`, "boolean");
   if (isPrimitiveValue(left) || isPrimitiveValue(right)) return undefined;
