@@ -16,10 +16,14 @@ import { Interpreter } from "./syntax/interpreter.ts";
 export class InliningContext {
   readonly model: Model;
   readonly layout: Layout;
-  readonly coders: TwinCoders = new TwinCoders();
+  readonly coders: TwinCoders;
+  /** Whether the functions are proved to be symmetric. */
+  readonly #areSymmetric: boolean;
   readonly #roots = new Map<boolean, Place>();
 
-  constructor(model: Model, layout: Layout) {
+  constructor(model: Model, layout: Layout, coders = new TwinCoders(), areSymmetric = false) {
+    this.coders = coders;
+    this.#areSymmetric = areSymmetric;
     this.model = model;
     this.layout = layout;
   }
@@ -40,6 +44,7 @@ export class InliningContext {
       for (;;) {
         const { count } = facts;
         const out = new Interpreter(this.coders, facts, closures);
+        out.visitsAllIds = this.#areSymmetric;
         emit(out);
         if (facts.count === count) return finish(out);
       }

@@ -24,7 +24,10 @@ export class InlinedActions {
   readonly #sink: InlinedStepSink;
   readonly #memos: MemoizedActions;
   readonly #shared: InlinedFunctions;
+  /** By action: the code that replaces its memo. */
   readonly #codes: readonly InlinedCode<InlinedAction>[];
+  /** The code for an action without a memo. Its symmetry is only sampled, so this needs no proof. */
+  readonly #directCodes: readonly InlinedCode<InlinedAction>[];
   /** By action: whether its memo takes part in the current rest. */
   #isResting: readonly boolean[] = [];
 
@@ -38,12 +41,19 @@ export class InlinedActions {
     this.#sink = sink;
     this.#memos = memos;
     this.#shared = shared;
-    this.#codes = model.actions.map(
-      (action) =>
-        new InlinedCode(shared, memos.meters[action.index], (inliner) =>
-          inliner.inlineAction(action, sink, this.#listInternedSteps(action)),
-        ),
-    );
+    const createCodes = (needsProof: boolean) =>
+      model.actions.map(
+        (action) =>
+          new InlinedCode(shared, memos.meters[action.index], (inliner) =>
+            (needsProof ? inliner.symmetric : inliner).inlineAction(
+              action,
+              sink,
+              this.#listInternedSteps(action),
+            ),
+          ),
+      );
+    this.#codes = createCodes(shared.provesSymmetry);
+    this.#directCodes = shared.provesSymmetry ? createCodes(false) : this.#codes;
   }
 
   /** Returns the step for each choice of arguments, unless those depend on the state. */
@@ -79,22 +89,25 @@ export class InlinedActions {
   /** Takes the enabled steps of one action, while the memos rest. */
   take(action: number): void {
     const code = this.#isResting[action] ? this.#codes[action].get() : undefined;
-    if (code !== undefined) return this.#run(action, code);
+    if (code !== undefined) return this.#run(action, this.#codes[action], code);
     this.#memos.messageIndex?.update();
     this.#memos.take(action);
   }
 
   /** Takes the steps of an action that has no memo. Returns false if it has no code either. */
   readonly takeIfDue = (action: number): boolean => {
-    const code = this.#codes[action].getIfDue();
-    if (code !== undefined) this.#run(action, code);
+    const code = this.#directCodes[action].getIfDue();
+    if (code !== undefined) this.#run(action, this.#directCodes[action], code);
     return code !== undefined;
   };
 
-  #run(action: number, code: InlinedAction): void {
+  #run(action: number, owner: InlinedCode<InlinedAction>, code: InlinedAction): void {
     this.#sink.enterAction(action);
     this.#memos.meters[action].timeInlinedRun(code.take);
-    if (this.#codes[action].isSampleDue(code)) this.#compare(action, code);
+    if (!owner.isSampleDue(code)) return;
+    this.#compare(action, code);
+    // The second run of the code must not ask for a sample of the next state.
+    owner.isSampleDue(code);
   }
 
   /** The memo learns and audits the paths through this state, as if it were not resting. */
@@ -109,8 +122,6 @@ export class InlinedActions {
         `${spec.name}.${actions[action].name} is not deterministic: it took other steps when it ran again on the same state. A guard or effect may depend only on its arguments and the state. ${DETERMINISM_ADVICE} ${ENGINE_BUG_NOTE}`,
       );
     }
-    // The second run of the code must not ask for a sample of the next state.
-    this.#codes[action].isSampleDue(code);
   }
 
   #listSuccessors(action: number, takeSteps: () => void): string {

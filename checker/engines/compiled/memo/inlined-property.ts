@@ -30,9 +30,10 @@ export class InlinedProperty {
     this.#shared = shared;
     this.#meter = meter;
     this.#runAudited = runAudited;
-    this.code = new InlinedCode(shared, meter, (inliner) =>
-      unwrapIdentityCheck(holds) === holds ? inliner.inlinePredicate(holds, isStep) : HAS_RIVALS,
-    );
+    this.code = new InlinedCode(shared, meter, (inliner) => {
+      if (unwrapIdentityCheck(holds) !== holds) return HAS_RIVALS;
+      return (shared.provesSymmetry ? inliner.symmetric : inliner).inlinePredicate(holds, isStep);
+    });
   }
 
   get isResting(): boolean {

@@ -24,8 +24,9 @@ const MIN_REST_STATES = 2 ** 16;
  * the time, and a long search still completes a memo that only needs many paths once.
  */
 const RESTED_STATES_PER_PATH = 512;
-/** New code is slow until V8 has optimized it, so a rest may lose this much time before it ends. */
+/** New code is slow until V8 has optimized it, so a rest ends early only after both of these. */
 const MAX_LOST_MS = 500;
+const MIN_TIMED_STATES = 2_048;
 
 export type RestPhase = "memos" | "rest" | "trial";
 
@@ -34,9 +35,6 @@ export interface Effort {
   readonly states: number;
   readonly ms: number;
 }
-
-const getMsPerState = (from: Effort, to: Effort): number =>
-  (to.ms - from.ms) / Math.max(1, to.states - from.states);
 
 /** Whether an action can be inlined. Undefined while that is not known yet. */
 type RestPermit = (action: number) => boolean | undefined;
@@ -50,8 +48,8 @@ export class MemoRest {
   #reviews: { readonly paths: number; readonly effort: Effort }[] = [];
   /** The speed of the memos just before the current rest. */
   #memoMsPerState = 0;
-  /** The speed of the last rest that was too slow. Memos that are faster do not rest again. */
-  #slowRestMsPerState = 0;
+  /** After a rest that was too slow, the next one waits until this many states are expanded. */
+  #nextRestFrom = 0;
   #trialPaths = 0;
 
   constructor(meters: readonly Pick<CostMeter, "learnt">[], canRest: RestPermit) {
@@ -77,7 +75,7 @@ export class MemoRest {
       const isFailing =
         learnt >= MIN_PATHS_TO_REST &&
         effort.states - last.effort.states < paths * MIN_STATES_PER_PATH &&
-        getMsPerState(last.effort, effort) >= this.#slowRestMsPerState;
+        effort.states >= this.#nextRestFrom;
       const shouldRest = isFailing && this.#canRest(action);
       if (shouldRest) return this.#startRest(last.effort, effort);
       if (shouldRest === false) this.#reviews[action] = { paths: learnt, effort };
@@ -87,8 +85,9 @@ export class MemoRest {
   #reviewRest(effort: Effort): void {
     const start = this.#phaseStart;
     const states = effort.states - start.states;
-    if (effort.ms - start.ms > states * this.#memoMsPerState + MAX_LOST_MS) {
-      this.#slowRestMsPerState = getMsPerState(start, effort);
+    const lostMs = effort.ms - start.ms - states * this.#memoMsPerState;
+    if (lostMs > MAX_LOST_MS && states >= MIN_TIMED_STATES) {
+      this.#nextRestFrom = effort.states * REST_FACTOR;
       this.#start("memos", effort);
     } else if (states >= MIN_REST_STATES && effort.states >= start.states * REST_FACTOR) {
       this.#trialPaths = Math.max(PATHS_PER_REVIEW, states / RESTED_STATES_PER_PATH);
@@ -108,7 +107,8 @@ export class MemoRest {
   }
 
   #startRest(failingSince: Effort, effort: Effort): void {
-    this.#memoMsPerState = getMsPerState(failingSince, effort);
+    this.#memoMsPerState =
+      (effort.ms - failingSince.ms) / Math.max(1, effort.states - failingSince.states);
     this.#start("rest", effort);
   }
 

@@ -4,21 +4,18 @@
 import type { Model } from "../../../model/definition/model.ts";
 import { realClock } from "../../../platform/runtime.ts";
 import type { Kernel } from "../kernel/kernel.ts";
+import type { CostMeter } from "../memo/cost-meter.ts";
 import { InlinedActions } from "../memo/inlined-actions.ts";
 import type { InlinedFunctions, InliningOptions } from "../memo/inlined-functions.ts";
 import { MemoRest, type RestPhase } from "../memo/memo-rest.ts";
 import type { MemoizedActions } from "../memo/memoized-actions.ts";
-import type { Refusal } from "../memo/translator.ts";
-
-const MEMO_IS_PROOF: Refusal = "its memo also proves that it is symmetric";
 
 interface RestHost {
   readonly model: Model;
   readonly kernel: Kernel;
   readonly actions: MemoizedActions;
+  readonly costs: readonly CostMeter[];
   readonly functions: InlinedFunctions;
-  /** Whether each new path is proved to be symmetric. */
-  readonly provesSymmetry: boolean;
   readonly shouldRest: InliningOptions["shouldRest"];
 }
 
@@ -35,15 +32,27 @@ export class RestSwitch {
     this.#host = host;
     this.inlined = new InlinedActions(model, kernel, actions, functions);
     actions.takeInlined = this.inlined.takeIfDue;
-    this.#rest = new MemoRest(actions.meters, (action) => this.#canRest(action));
+    this.#rest = new MemoRest(
+      actions.meters,
+      (action) => functions.requestInliner() && this.inlined.canRest(action),
+    );
   }
 
   /** Runs a function that expands states. */
   time<T>(expand: () => T): T {
-    const startMs = realClock.now();
+    const startMs = this.#readClockMs();
     const result = expand();
-    this.#busyMs += realClock.now() - startMs;
+    this.#busyMs += this.#readClockMs() - startMs;
     return result;
+  }
+
+  /** During a rest, the clock stops for samples. Most come early, and would make it look slow. */
+  #readClockMs(): number {
+    let nowMs = realClock.now();
+    if (this.phase === "rest")
+      for (const { tracedRuns, translating } of this.#host.costs)
+        nowMs -= tracedRuns.totalMs + translating.totalMs;
+    return nowMs;
   }
 
   /** Call this before expanding. Unless it returns "memos", it has set the kernel's step function. */
@@ -54,18 +63,11 @@ export class RestSwitch {
   }
 
   #choosePhase(expanded: number): RestPhase {
-    const { actions, provesSymmetry, shouldRest } = this.#host;
+    const { actions, shouldRest } = this.#host;
     const givenUp = actions.meters.at(0)?.givenUp;
     if (givenUp?.ofMainThread) return givenUp.byMainThread("memoForNow") ? "rest" : "memos";
-    if (shouldRest) return !provesSymmetry && shouldRest(expanded) ? "rest" : "memos";
+    if (shouldRest) return shouldRest(expanded) ? "rest" : "memos";
     return this.#rest.review({ states: expanded, ms: this.#busyMs });
-  }
-
-  #canRest(action: number): boolean | undefined {
-    const { actions, functions, provesSymmetry } = this.#host;
-    if (!provesSymmetry) return functions.requestInliner() && this.inlined.canRest(action);
-    actions.meters[action].whyNotInlined = MEMO_IS_PROOF;
-    return false;
   }
 
   #enter(phase: RestPhase): void {

@@ -16,6 +16,8 @@ import {
 } from "./values.ts";
 
 export const toCondition = (out: Emitter, value: Value): Condition => {
+  // The 0 may be an id. Only an audit of the spec's own function can tell.
+  if (value.kind === "computed" && !isBoolean(value)) out.sampleFirstRuns(`${value.code} === 0`);
   if (value.kind === "computed" || value.kind === "unknown") return out.toCode(value);
   return value.kind !== "constant" || Boolean(value.value);
 };

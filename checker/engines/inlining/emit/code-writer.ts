@@ -13,8 +13,8 @@ export type Code = (string | Code)[];
 
 const MAX_STATEMENTS = 6_000;
 const MIN_SEPARATE_STATEMENTS = 40;
-/** The first runs of each branch of the spec are compared with the spec's own function. */
-const SAMPLES_PER_BRANCH = 4;
+/** Runs 1, 2, 4 and so on of each branch, up to this one, are repeated by the spec's own function. */
+const LAST_SAMPLED_RUN = 256;
 
 const toText = (code: Code): string =>
   code.map((part) => (typeof part === "string" ? part : toText(part))).join("\n");
@@ -63,11 +63,11 @@ export class CodeWriter {
     this.emit(`if (${condition}) throw BAIL;`);
   }
 
-  /** Call this at the start of a branch that the spec has written. */
-  sampleFirstRuns(): void {
-    const samples = this.refer({ left: SAMPLES_PER_BRANCH });
-    const flag = `${this.refer(this.branches)}.isSampleDue`;
-    this.code.push(`if (${samples}.left > 0) { ${samples}.left--; ${flag} = true; }`);
+  /** Call this at the start of a branch that the spec has written. Only runs with `condition` count. */
+  sampleFirstRuns(condition = "true"): void {
+    const runs = `${this.refer({ runs: 0 })}.runs`;
+    const isDue = `${condition} && ${runs} < ${LAST_SAMPLED_RUN} && (${runs}++ & ${runs}) === 0`;
+    this.code.push(`if (${isDue}) ${this.refer(this.branches)}.isSampleDue = true;`);
   }
 
   /** Returns the name under which the code can refer to an object. */

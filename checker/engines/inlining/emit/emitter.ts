@@ -39,6 +39,8 @@ export abstract class Emitter extends CodeWriter {
   readonly facts: Facts;
   readonly read: Set<Place> = new Set();
   mayReadGhosts = false;
+  /** Whether `some` and `every` go on after they know their result. See symmetry/symmetry-proof.ts. */
+  visitsAllIds = false;
   /** Counts the reads of ghosts that may affect something other than a ghost. */
   ghostReads = 0;
   /** Counts the changes of everything but ghosts, including local variables. */

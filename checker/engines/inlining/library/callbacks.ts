@@ -11,7 +11,7 @@ import {
   UNDEFINED,
   type Value,
 } from "../emit/values.ts";
-import { forEachItem, type Visit, type Visitor } from "./loops.ts";
+import { forEachItem, isStateList, type Visit, type Visitor } from "./loops.ts";
 
 interface CallbackCall {
   readonly name: string;
@@ -42,8 +42,9 @@ const forEachMatch = (out: Emitter, call: CallbackCall, wanted: boolean, then: V
 const emitQuantifier = (out: Emitter, call: CallbackCall): Value => {
   const decisive = call.name === "some";
   const result = out.declareVariable(String(!decisive));
+  const mayStop = !out.visitsAllIds || isStateList(call.list);
   forEachMatch(out, call, decisive, ({ label }) =>
-    out.emit(`${result} = ${decisive}; break ${label};`),
+    out.emit(`${result} = ${decisive}; ${mayStop ? `break ${label};` : ""}`),
   );
   return { kind: "computed", code: result, type: "boolean" };
 };

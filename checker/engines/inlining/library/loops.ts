@@ -22,6 +22,12 @@ export interface Visit {
 
 export type Visitor = (visit: Visit) => void;
 
+export const isStateList = (value: Value): boolean =>
+  value.kind === "part" && value.place.kind === "list";
+
+const mayShowOrderOfSet = (value: Value, purpose: LoopPurpose): boolean =>
+  value.kind !== "constant" && !isStateList(value) && !/^(?:some|every|count)$/.test(purpose);
+
 export const forEachItem = (
   out: Emitter,
   value: Value,
@@ -50,6 +56,8 @@ export const forEachItem = (
   out.emitRepeated(() => {
     const { changes, stateWrites } = out;
     if (length === undefined) out.emit(`if (${index} >= ${readLength()}) break;`);
+    // From the second item on, an audit may find that the function depends on the order of a set.
+    if (mayShowOrderOfSet(value, purpose)) out.sampleFirstRuns(`${index} === 1`);
     visit({ item: readItem(index), index: toPrimitive(index), label, isSet });
     const mayHaveShrunk = changes !== out.changes || stateWrites !== out.stateWrites;
     if (length !== undefined && mayHaveShrunk) out.bailIf(`${readLength()} < ${length}`);
