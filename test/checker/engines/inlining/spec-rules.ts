@@ -122,6 +122,16 @@ export const LEAVES: Required<Rules> = {
 /** Expressions that write nothing to the state. The inliner must accept each of them. */
 export const READS: Rules = {
   I: toLines(`
+    viewOf(s).count + viewOf(«R»).n
+    viewOf(RULES).double(«I»)
+    RULES.double?.(«I») + (RULES.triple?.(«I») ?? 1)
+    (() => { let t = 0; for (const name of Object.keys(CONSTANT)) t = 3 * t + s.row[name]; return t; })()
+    (() => { for (const [name, limit] of Object.entries(LIMITS)) { if («B») continue; if (name === «Q») return limit; } return 7; })()
+    (() => { for (const name of ["count", "key"]) if (s[name] > «k») return s[name]; return 5; })()
+    ((name) => { let t = 0; switch (name) { case "a": t += 1; case "b": t += 2; if («B») break; default: t += 4; case "c": return t; } return -t; })("b")
+    ((name) => { switch (name) { default: if («B») return 1; case "a": return «I»; } })("z")
+    ((own) => { if (own === RULES) return «I»; return 9; })(RULES)
+    (({ n }) => n)({ n: «I», [Symbol.iterator]: 1 })
     «I» + «I»
     «I» - «I» * «I» / 2
     «I» % 3 ** «k»
@@ -204,6 +214,10 @@ export const READS: Rules = {
   D: ["«M».to", "«J».owner ?? «D»", "Node.filter(($node) => «B»)[0] ?? «D»"],
   Q: ["«J».phase", '«B» ? «Q» : "busy"', "Phase.values[«k»]"],
   B: toLines(`
+    Object.hasOwn(CONSTANT, "n") && !Object.hasOwn({ above }, "n") && «B»
+    Object.hasOwn(LIMITS, «B» ? «Q» : "toString")
+    "toString" in LIMITS && !("n" in LIMITS) && «B»
+    K.values.includes(2) && !K.values.includes("2") && «B»
     «B» && «B»
     «B» || «B»
     !«B»
@@ -354,6 +368,10 @@ export const WRITES: Rules = {
   L: ["«H».splice(«k», 1)", "«H».reverse()", "(() => { «S» return «L»; })()"],
   k: ["s.key = «k»", "(() => { «S» return «k»; })()"],
   S: toLines(`
+    viewOf(s).count = «N»;
+    { const me = viewOf(s); me.log = me.log.slice(0, «k»); me.log.push(«R»); }
+    «H».push(copyLiteral(«R»));
+    { const $row = { n: «N», m: 0 }; s.maybe = copyLiteral($row); $row.m = 1; }
     ;
     s.count += «k»;
     s.count = «I»;
@@ -499,6 +517,11 @@ export const WRITES: Rules = {
  */
 export const OPTIONAL_READS: Rules = {
   I: toLines(`
+    viewOf(«R»)[«B» ? "n" : "m"]
+    Object.keys(viewOf(«R»)).length
+    RULES.triple?.(«I»).length ?? 2
+    ({ [Symbol.iterator]: 1 })[Symbol.iterator] + Object.keys({ [Symbol.iterator]: 1 }).length
+    (() => { const names = Object.keys(LIMITS); names.pop(); return names.length; })()
     s.past.count
     s.past.log.length
     s.row.missing ?? 1
@@ -525,7 +548,6 @@ export const OPTIONAL_READS: Rules = {
     (function down(n) { "use strict"; return n > 0 ? down(n - 1) + 2 : 0; })(«k»)
     (function () { return arguments.length; })(«I», «I»)
     ({ get n() { return «I»; } }).n
-    RULES.double?.(«I»)
     RULES.double(...«A»)
     new (class { n = «I»; #m = 1; static {} #get() { return this.#m; } get() { return super.toString && this.#get(); } })().n
     [...(function* () { yield «I»; })()][0]
@@ -562,6 +584,8 @@ export const OPTIONAL_READS: Rules = {
 
 export const OPTIONAL_WRITES: Rules = {
   S: toLines(`
+    viewOf(s).key = «k»;
+    s.jobs.push(copyLiteral(«J»));
     { const $row = s.log[0]; s.log.push($row); $row.n = «N»; }
     { const $log = s.log.slice(); s.log[0].n = «N»; s.out = $log[0].n; }
     { const $row = s.maybe; s.spare = $row; s.maybe.n = «N»; s.out = $row.n; }
@@ -669,6 +693,9 @@ export const MISTAKES: Rules = {
 /** Effects that hold several parts of the state while they change it. */
 export const ALIASES: Rules = {
   S: toLines(`
+    { const me = viewOf(s); me.log = «L»; «S» «S» s.out = me.log.length; }
+    { ((rows) => { s.log = rows; })([{ n: 1, m: 0 }, «R»]); «S» «S» }
+    { const $row = copyLiteral(«R»); «S» «S» s.out = $row.n; }
     { const $row = «R»; «S» «S» «S» s.out = $row.n; }
     { const $row = s.log[«k»]; «S» «S» $row.n = «N»; «S» }
     { const $row = s.log.find(above(0)); const other = «R»; «S» «S» s.flag = $row === other; }

@@ -1,5 +1,7 @@
 // The variables that generated specs have, their sample states, and what their functions capture.
+
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { copyLiteral } from "../../../../specs/language/copy-literal.ts";
 import {
   boolean,
   counter,
@@ -49,8 +51,22 @@ const HELPERS = {
   Ballot,
   Quorum: majorities(Node),
   SmallRow: record({ n: range(0, 1), m: range(0, 1) }),
+  copyLiteral,
   equal,
   explain,
+  /** A proxy like the `me` of a step. It rejects assignments to `key`. */
+  viewOf: (object: Untyped) =>
+    new Proxy(
+      { getObject: () => object },
+      {
+        get: (target, name) => target.getObject()[name],
+        set: (target, name, value) => {
+          if (name === "key") return false;
+          target.getObject()[name] = value;
+          return true;
+        },
+      },
+    ),
   CONSTANT,
   ROWS: [CONSTANT, { n: 2, m: 1 }],
   KEYS: new Set([2, 0]),
