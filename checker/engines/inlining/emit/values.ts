@@ -26,6 +26,8 @@ export interface Computed {
   readonly domain?: readonly unknown[];
   readonly rank?: string;
   readonly packed?: PackedValue;
+  /** Set for an array that a loop reads at once: code for an array with the ranks of its items. */
+  readonly packedItems?: { readonly coder: TwinCoder; readonly ranks: string };
   /** Whether it is an array that nothing else refers to, although something may to its elements. */
   readonly isTemporary?: boolean;
   /** Whether nothing else refers to it or to anything mutable in it. */

@@ -1,4 +1,5 @@
 // The methods of a list of the state that need no snapshot of it, or that change it.
+
 import { SEARCH_METHODS } from "../../../model/effects/checked-writes.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { toIndex } from "../emit/objects.ts";
@@ -48,18 +49,26 @@ const emitAt = (out: Emitter, list: StatePart, [position = UNDEFINED]: readonly 
   return readMember(out, list, out.compute(fromStart, "primitive"));
 };
 
-const emitSlice = (out: Emitter, list: StatePart, args: readonly Value[]): Value => {
+/** A copy that a loop uses up needs only the ranks of the rows. */
+const emitSlice = (
+  out: Emitter,
+  list: StatePart,
+  args: readonly Value[],
+  isUsedUp: boolean,
+): Value => {
   const { start, end } = findWindow(out, list, args);
-  const isFresh = out.findOpenRows(list.place) === undefined;
-  const copy = out.compute(
-    `new Array(${end} > ${start} ? ${end} - ${start} : 0)`,
-    "array",
-    isFresh,
-  );
+  const copy = out.save(`new Array(${end} > ${start} ? ${end} - ${start} : 0)`);
   const index = out.createName("i");
   out.emit(`for (let ${index} = ${start}; ${index} < ${end}; ${index}++) {`);
-  out.emit(`${copy.code}[${index} - ${start}] = ${readCell(out, list, index).code}; }`);
-  return copy;
+  const item = readCell(out, list, index);
+  const packed = isUsedUp ? item.packed : undefined;
+  out.emit(`${copy}[${index} - ${start}] = ${packed?.rank ?? item.code}; }`);
+  const isFresh = out.findOpenRows(list.place) === undefined;
+  const array = { kind: "computed", code: copy, type: "array", isFresh } as const;
+  if (packed === undefined) return array;
+  const { coder } = packed;
+  const code = `${out.refer(coder)}.decodeAll(${copy})`;
+  return { ...array, code, packedItems: { coder, ranks: copy } };
 };
 
 /** Calls the native method on a copy of the list, and stores that. */
@@ -99,10 +108,11 @@ export const callListMethod = (
   list: StatePart,
   name: string,
   args: readonly Value[],
+  isUsedUp: boolean,
 ): Value | undefined => {
   if (name === "push") return emitPush(out, list, args);
   if (name === "at") return emitAt(out, list, args);
-  if (name === "slice") return emitSlice(out, list, args);
+  if (name === "slice") return emitSlice(out, list, args, isUsedUp);
   if (SEARCH_METHODS.has(name)) requireRowIfEmpty(out, list, args[0] ?? UNDEFINED);
   const isMutator = /^(?:pop|shift|unshift|splice|reverse|fill|sort)$/.test(name);
   return isMutator ? emitMutator(out, list, name, args) : undefined;

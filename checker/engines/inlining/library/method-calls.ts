@@ -2,6 +2,7 @@
 
 import { isDomain } from "../../../loader/captures/recognize.ts";
 import type { Emitter } from "../emit/emitter.ts";
+import { findListChoice, includesChoice } from "../emit/list-choices.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";
 import { findPackedSet, hasPackedMember } from "../emit/packed-values.ts";
 import { tabulate } from "../emit/ranks.ts";
@@ -40,11 +41,14 @@ const callPartMethod = (
   part: StatePart,
   name: string,
   args: readonly Value[],
+  isUsedUp: boolean,
 ): Value | undefined => {
   const { place } = part;
   if (place.names.includes(name)) refuse(`a key hides the method ${name}`);
   if (place.isCollection) return callCollectionMethod(out, part, name, args);
-  return (place.kind === "list" ? callListMethod : callMapMethod)(out, part, name, args);
+  return place.kind === "list"
+    ? callListMethod(out, part, name, args, isUsedUp)
+    : callMapMethod(out, part, name, args);
 };
 
 /** `has` and `includes`, where they need no call. */
@@ -62,6 +66,9 @@ const testMembership = (
   if (target.kind === "constant" && isPlainArray(target.value))
     return tabulate(out, sought, (one) => target.value.includes(one));
   if (target.kind !== "computed") return undefined;
+  const choice = findListChoice(target);
+  const known = choice && includesChoice(out, choice, sought);
+  if (known !== undefined) return known;
   // A call of its own lets V8 specialize it to this list.
   out.bailIf(`typeof ${target.code} !== "string" && !Array.isArray(${target.code})`);
   return out.compute(`${target.code}.includes(${out.toCode(sought)})`, "boolean");
@@ -143,7 +150,7 @@ export const callMethod = (
   }
   const result =
     target.kind === "part"
-      ? callPartMethod(out, target, name, args)
+      ? callPartMethod(out, target, name, args, isUsedUp)
       : (foldMethod(target, name, args) ?? testMembership(out, target, name, args));
   if (result !== undefined) return result;
   if (takesCallback(name)) return callWithCallback(out, target, name, args);

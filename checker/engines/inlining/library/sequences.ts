@@ -5,6 +5,7 @@ import { hasMissingKeys, isArrayMap } from "../../../model/schema/schema.ts";
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
 import { readBits, toFlatIndex } from "../emit/bits.ts";
 import type { Emitter } from "../emit/emitter.ts";
+import { findListChoice, type ListChoice } from "../emit/list-choices.ts";
 import { createArray } from "../emit/objects.ts";
 import {
   findPackedSet,
@@ -22,6 +23,7 @@ import {
   type StatePart,
   type Value,
 } from "../emit/values.ts";
+import type { TwinCoder } from "../runtime/coders.ts";
 import { isPrimitiveType } from "../runtime/rank-source.ts";
 import { isPlainArray } from "../runtime/twins.ts";
 import { listDomainValues } from "./constants.ts";
@@ -106,12 +108,21 @@ const overValues = (out: Emitter, values: readonly unknown[], isSet: boolean): S
   isSet,
 });
 
-const overSmallSet = (out: Emitter, set: SmallSet): Sequence => {
-  const ranks = listMemberRanks(out, set);
+const overRanks = (out: Emitter, coder: TwinCoder, ranks: string, isSet: boolean): Sequence => ({
+  readLength: () => out.save(`${ranks}.length`),
+  readItem: (index) => decodeRank(out, coder, out.save(`${ranks}[${index}]`)),
+  isSet,
+});
+
+const overSmallSet = (out: Emitter, set: SmallSet): Sequence =>
+  overRanks(out, set.members, listMemberRanks(out, set), true);
+
+const overChoice = (out: Emitter, { items, lists, rank }: ListChoice): Sequence => {
+  const positions = out.save(`${out.refer(lists)}[${rank}]`);
   return {
-    readLength: () => out.save(`${ranks}.length`),
-    readItem: (index) => decodeRank(out, set.members, out.save(`${ranks}[${index}]`)),
-    isSet: true,
+    readLength: () => out.save(`${positions}.length`),
+    readItem: (index) => pickValue(out, items, out.save(`${positions}[${index}]`)),
+    isSet: false,
   };
 };
 
@@ -175,12 +186,16 @@ const overObject = (out: Emitter, value: Value, purpose: LoopPurpose): Sequence 
 
 export const toSequence = (out: Emitter, value: Value, purpose: LoopPurpose): Sequence => {
   if (value.kind === "part") return overPart(out, value, purpose);
+  if (value.kind === "computed" && value.packedItems)
+    return overRanks(out, value.packedItems.coder, value.packedItems.ranks, false);
   if (value.kind === "constant" && isDomain(value.value)) {
     requireSetMethod(purpose);
     return overValues(out, listDomainValues(out, value.value), true);
   }
   if (value.kind === "constant" && isPlainArray(value.value) && purpose !== "count")
     return overValues(out, value.value, false);
+  const choice = purpose === "count" ? undefined : findListChoice(value);
+  if (choice !== undefined) return overChoice(out, choice);
   const set = isQuantifier(purpose) || isIteration(purpose) ? findPackedSet(out, value) : undefined;
   return set ? overSmallSet(out, set) : overObject(out, value, purpose);
 };

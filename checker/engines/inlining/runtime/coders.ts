@@ -116,6 +116,10 @@ export class TwinCoder {
     return twin;
   }
 
+  decodeAll(ranks: readonly number[]): unknown[] {
+    return ranks.map((rank) => this.decode(rank));
+  }
+
   #decodeInto(at: number, rank: number): unknown {
     const twin = toTwin(this.codec.unrank(rank), this.#names);
     if (twin?.$coder === -1) {

@@ -33,7 +33,12 @@ export const evaluateIterable = (out: Evaluator, node: Untyped, scope: Scope): V
     : out.evaluate(node, scope);
 
 /** Evaluates the elements of an array or the arguments of a call. Without a spread, it gives a literal. */
-export const evaluateList = (out: Evaluator, nodes: readonly Untyped[], scope: Scope): Value => {
+export const evaluateList = (
+  out: Evaluator,
+  nodes: readonly Untyped[],
+  scope: Scope,
+  isUsedUp = false,
+): Value => {
   const items: Value[] = [];
   let array: Computed | undefined;
   for (const node of nodes) {
@@ -41,6 +46,9 @@ export const evaluateList = (out: Evaluator, nodes: readonly Untyped[], scope: S
     const value = isSpread
       ? evaluateIterable(out, node.argument, scope)
       : out.evaluate(node, scope);
+    // In `log.push(...other.slice(i))`, the slice is a copy already.
+    if (isUsedUp && nodes.length === 1 && value.kind === "computed" && value.packedItems)
+      return value;
     if (array === undefined && !isSpread) items.push(value);
     else if (array === undefined && value.kind === "literal" && value.isArray)
       items.push(...value.fields.values());
@@ -84,7 +92,7 @@ const evaluateArguments = (out: Evaluator, node: Untyped, target: Value, scope: 
     (owner === Array && isMethodCall(node, "from")) ||
     (owner === Object && isMethodCall(node, "fromEntries"));
   if (!takesIterable || first?.type !== "CallExpression")
-    return evaluateList(out, node.arguments, scope);
+    return evaluateList(out, node.arguments, scope, isMethodCall(node, "push"));
   const iterable = evaluateIterable(out, first, scope);
   return toArrayLiteral([iterable, ...rest.map((one) => out.evaluate(one, scope))]);
 };
