@@ -153,6 +153,7 @@ export const READS: Rules = {
     «L».lastIndexOf(«R»)
     «L».reduce((total, $row) => 2 * total + «I», 0)
     «L».slice(«I» - 1, «I»).reduce((total, $row, $x) => 2 * total + «I», 1)
+    «H».slice(0, -1).findLastIndex(($row) => $row.n >= 0)
     «L».slice(«k»).findLastIndex(($row) => «B»)
     «A».reduce((total, $x) => total - «I»)
     «A»[«k»]
@@ -315,6 +316,8 @@ export const READS: Rules = {
     «B» ? «L» : «L»
     «L».slice()
     «L».slice(«I» - 1, «I»)
+    «H».slice(-1)
+    «H».slice(-3, -1)
     [...«L»]
     [«R», ...«L»]
     «L».concat([«R»])
@@ -458,7 +461,8 @@ export const WRITES: Rules = {
     s.cache.get(«k»).n = «N»;
     s.maybe.n = «N»;
     «X».send(«M»);
-    «X».send(«M»); «X».send(«M»);
+    for (const to of Node.values) s.net.send({ type: "Q", from: to, to, n: «N» });
+    for (const to of Node.values) s.queue.send({ type: "Q", from: to, to, n: «N» });
     «X».consume(«M»);
     «X».reply(«M», { type: "Q", n: «N» });
     «X».clear();

@@ -145,6 +145,7 @@ const createWorld = (name: string, Num: Untyped, whenFull?: "loseNewest"): World
 };
 
 export const WORLDS: readonly World[] = [
+  createWorld("small values and lossy networks", range(0, 3), "loseNewest"),
   createWorld("small values", range(0, 3)),
   // A row takes two words, so sets of rows and of sent messages are sorted lists.
   createWorld("wide values", range(0, 39_999)),
