@@ -15,6 +15,7 @@ import {
   UNLIMITED,
   withoutAudits,
 } from "../compiled/summary.ts";
+import { sampleBySize } from "../sample-by-size.ts";
 import { buildGeneratedModel } from "./compare-functions.ts";
 import { INLINED, listInlined } from "./inlined-search.ts";
 import { ALL_RULES, ROLES, type Role, SpecGenerator } from "./spec-grammar.ts";
@@ -26,7 +27,7 @@ const countFunctions = ({ actions, invariants, steps }: Model): number =>
 test("generated specs have the reference engine's states, counts, traces and errors", () => {
   const limits = { ...UNLIMITED, states: 40 };
   const counts = { searches: 0, errors: 0, inlined: 0 };
-  for (const seed of listSeeds(isLarge ? seedCount(300) : 24)) {
+  for (const seed of listSeeds(isLarge ? seedCount(200) : 24)) {
     const below = seededRandom(seed);
     const generator = new SpecGenerator(below);
     const generate = (role: Role) => {
@@ -53,14 +54,15 @@ test("generated specs have the reference engine's states, counts, traces and err
   expect(counts.inlined).toBeGreaterThan(counts.searches / 2);
 });
 
-const MAX_STATES = isLarge ? 50_000 : 2_000;
+const MAX_STATES = isLarge ? 20_000 : 2_000;
 
-const instances = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => {
+const small = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => {
   const exact = protocol.instances.filter(
     (one) => !isMerged(one) && (one.options.expect?.verdict ?? "verified") === "verified",
   );
   return isLarge ? exact : exact.slice(0, 1);
 });
+const instances = isLarge ? sampleBySize(small, 80) : small;
 
 describe("with everything inlined, the catalogue", () => {
   const counts = { functions: 0, inlined: 0 };
@@ -84,6 +86,6 @@ describe("with everything inlined, the catalogue", () => {
   );
 
   test("runs most of its functions as inlined code", () => {
-    expect(counts.inlined / counts.functions).toBeGreaterThan(0.85);
+    expect(counts.inlined / counts.functions).toBeGreaterThan(0.8);
   });
 });

@@ -83,6 +83,7 @@ const DIGESTS: Partial<Record<Sort, string>> = {
   T: "[...#].reduce((total, key) => 5 * total + key, 1)",
   C: "((clock) => clock[0] + 3 * clock[1] + 9 * clock[2])(#)",
   J: "((job) => job.id + LIMITS[job.phase] + job.tags.size + job.clock[1] + job.log.length)(#)",
+  E: "((e) => e.level + e.ballot[0] + (e.event.n ?? 3) + (e.row?.m ?? 2) + (e.tags?.size ?? 4))(#)",
   M: "((msg) => msg.n + msg.to + (msg.log?.length ?? 3))(#)",
 };
 
@@ -96,6 +97,7 @@ const STORES: Partial<Record<Sort, readonly string[]>> = {
   C: ["s.clock = #;", "#[«k»] = «N»;"],
   J: ["s.running = #;", "s.jobs.push(#);"],
   M: ["«X».send(#);"],
+  E: ["s.pending = #;", "s.entries.push(#);"],
 };
 
 interface Scope {
@@ -230,6 +232,7 @@ const NUMBER_READS: Partial<Record<Sort, readonly string[]>> = {
   C: ["[1]"],
   J: [".id", ".log.length"],
   M: [".n"],
+  E: [".level", ".ballot[0]"],
 };
 
 /** Lists some numbers that depend on a variable. */

@@ -5,6 +5,7 @@
 //     «B» a boolean      «Q» a phase                   «A» an array of numbers   «S» a statement
 //     «R» a row          «L» a list of rows            «T» a set of keys         «C» a map of numbers
 //     «J» a row that has a set, a map and a list       «M» a message
+//     «E» a row that has a tuple, a variant, a union and optional fields
 //     «P», «H», «U» a row, a list and a set that can be assigned
 //     «W» any network    «X» one with messages in flight
 //     «V» a value of any type                          «Z» any part that can be assigned
@@ -27,6 +28,7 @@ export type Sort =
   | "C"
   | "J"
   | "M"
+  | "E"
   | "P"
   | "H"
   | "U"
@@ -49,6 +51,7 @@ export const VARIABLE_SORTS: Readonly<Record<string, Sort>> = {
   clock: "C",
   job: "J",
   msg: "M",
+  entry: "E",
 };
 
 /** These end the recursion. */
@@ -85,11 +88,12 @@ export const LEAVES: Required<Rules> = {
     "s.node[«D»].row",
     "«H»[«k»]",
   ],
+  E: ["s.entries[0]", "s.entries[«k»]", "s.pending"],
   H: ["s.log", "s.log", "s.node[«D»].log"],
   U: ["s.tags", "s.few", "s.node[«D»].tags"],
   W: ["s.net", "s.queue", "s.sent"],
   X: ["s.net", "s.queue"],
-  V: [..."IBQARLTCJMWZZZZ"]
+  V: [..."IBQARLTCJMEWZZZZ"]
     .map((sort) => `«${sort}»`)
     .concat("null", "undefined", '"1"', "0.5", "-0", "[]", "{}", "K", "WEIGHTS"),
   Z: toLines(`
@@ -162,6 +166,13 @@ export const READS: Rules = {
     «C»[«k»]
     «J».id
     «J».owner ?? 2
+    «E».level
+    «E».ballot[«k» % 2] + «E».ballot[0]
+    «E».event.n ?? 4
+    «E»?.row?.n ?? 4
+    «E».tags?.size ?? 4
+    «E».holder === "nobody" ? 4 : «E».holder
+    («B» ? «E».phase : «B» ? "none" : undefined)?.length ?? 1
     «M».n
     «M».row?.n ?? 5
     «W».size
@@ -233,6 +244,14 @@ export const READS: Rules = {
     «Q» !== «Q»
     s.leader === «D»
     s.event.type === "Put"
+    «E».ballot[1] && «E».event.type === "Put"
+    «E».phase === («B» ? «Q» : null)
+    «E».holder === «k»
+    «E»?.row === «E»?.row
+    «E»?.tags == null
+    «E» === «E»
+    equal(«E».ballot, s.ballot)
+    s.entries.some(($entry) => «B»)
     «M».type === "P"
     «M» === «M»
     typeof «P»?.n === "number"
@@ -311,6 +330,7 @@ export const READS: Rules = {
     s.cache.get(«k»)
     [...s.bag][0]
     ROWS[«I» & 1]
+    «E».row
     «M».row`),
   L: toLines(`
     «B» ? «L» : «L»
@@ -338,7 +358,15 @@ export const READS: Rules = {
     ROWS
     «J».log
     «M».log ?? []`),
-  T: ["«B» ? «T» : «T»", "new Set(«T»)", "new Set([«k», ...«T»])", "KEYS", "«J».tags", "«M».tags"],
+  T: [
+    "«B» ? «T» : «T»",
+    "new Set(«T»)",
+    "new Set([«k», ...«T»])",
+    "KEYS",
+    "«J».tags",
+    "«M».tags",
+    "«E».tags",
+  ],
   C: toLines(`
     { ...«C», [«k»]: «N» }
     [«N», «N», «N»]
@@ -353,6 +381,13 @@ export const READS: Rules = {
     { ...«J», phase: «Q» }
     { ...«J», tags: «T», clock: «C» }
     { id: «k», phase: «Q», owner: null, tags: «T», clock: «C», log: «L».slice(0, 2) }`),
+  E: toLines(`
+    s.entries.findLast(($entry) => «B»)
+    «B» ? «E» : «E»
+    { ...«E», level: «k» - 1, holder: «B» ? «k» : "nobody" }
+    { ...«E», ballot: [«k», «B»], event: { type: "Put", n: «k» } }
+    { ballot: s.ballot, event: «E».event, row: «P», level: 0, holder: «k», tags: «T», phase: «Q» }
+    { ballot: [«k», true], event: { type: "Stop" }, row: null, level: -1, holder: "nobody", tags: null, phase: null }`),
   M: toLines(`
     «X».where({ type: "P" })[0]
     «X».filter(($msg) => «B»).at(-1)
@@ -432,6 +467,11 @@ export const WRITES: Rules = {
     s.jobs[«k»] = «J»;
     s.jobs = s.jobs.map(($job) => «J»);
     s.running = «J»;
+    s.entries = s.entries.map(($entry) => «E»);
+    «E».level = «k» - 1;
+    «E».ballot = s.ballot;
+    «E».row = «B» ? null : { n: «k», m: 1 };
+    «E».phase ??= «Q»;
     s.running = s.jobs.shift() ?? null;
     «J».phase = «Q»;
     «J».owner = «D»;

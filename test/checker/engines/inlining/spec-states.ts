@@ -23,6 +23,7 @@ import {
   sentMessages,
   setOf,
   tuple,
+  union,
   unordered,
   variants,
 } from "../../../../specs/language/index.ts";
@@ -31,6 +32,16 @@ const K = range(0, 2);
 const Node = ids("node", 2);
 const Phase = oneOf("idle", "busy", "done");
 const Ballot = tuple(K, boolean);
+/** Has a field of each type that a job lacks. Inlined code computes their ranks from the entry's. */
+const Entry = record({
+  ballot: Ballot,
+  event: variants({ Stop: {}, Put: { n: K } }),
+  row: optional(record({ n: K, m: range(0, 1) })),
+  level: range(-1, 1),
+  holder: union(K, oneOf("nobody")),
+  tags: optional(setOf(K)),
+  phase: optional(Phase),
+});
 
 /** The same variables, in one of the ways in which the compiled engine can store them. */
 export interface World {
@@ -126,6 +137,8 @@ const createWorld = (name: string, Num: Untyped, whenFull?: "loseNewest"): World
     ),
     jobs: listOf(Job, { atMost: 3 }),
     running: optional(Job),
+    entries: listOf(Entry, { atMost: 3 }),
+    pending: optional(Entry),
     net,
     queue,
     sent,
@@ -181,6 +194,15 @@ export const createState = (below: (bound: number) => number): Untyped => {
     const content: Untyped = body();
     return { ...content, ...(content.type === "P" && nested()), from, to: below(2) };
   };
+  const entry = () => ({
+    ballot: [below(3), pick(false, true)],
+    event: pick<object>({ type: "Put", n: below(3) }, { type: "Stop" }),
+    row: orNull({ n: below(3), m: below(2) }),
+    level: below(3) - 1,
+    holder: pick<unknown>(below(3), "nobody"),
+    tags: orNull(new Set(tags())),
+    phase: orNull(pick(...Phase.values)),
+  });
   const repeated = message(0);
   const total = below(4);
   return {
@@ -213,6 +235,8 @@ export const createState = (below: (bound: number) => number): Untyped => {
     })),
     jobs: repeat(pick(0, 1, 2, 2, 2, 3), job),
     running: orNull(job()),
+    entries: repeat(pick(0, 1, 2, 2, 3), entry),
+    pending: orNull(entry()),
     net: [...repeat(below(3), () => repeated), ...repeat(below(3), () => message(below(2)))],
     queue: [...repeat(below(3), () => message(0)), ...repeat(below(3), () => message(1))],
     sent: repeat(below(5), body),
