@@ -13,7 +13,10 @@ import type { Finding, RunnableSearch } from "../search/search.ts";
 import { explainFailure } from "./build-result.ts";
 import { type Counterexample, type SimulationPlan, Simulator } from "./simulator.ts";
 
-/** The exact search compares the same code with the reference engine, which also replays any failure. */
+/**
+ * The exact search compares the same code with the reference engine, which also replays any failure.
+ * Nothing is inlined, because `work` counts paths, and would depend on when the inliner has loaded.
+ */
 const TUNING = { ...DEFAULT_TUNING, comparedSteps: 100 };
 
 /** Learning a path runs the spec's code, and takes as long as generating this many steps. */

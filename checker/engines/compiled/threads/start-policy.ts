@@ -41,9 +41,9 @@ export class StartPolicy {
     if (waiting >= tuning.longQueue) return true;
     const share = Math.min(1, waiting / kernel.head);
     const laterQueue = waiting * (1 + share) ** DEPTHS_AHEAD;
-    const isSteep =
-      share >= STEEP_QUEUE_SHARE &&
-      laterQueue >= Math.max(tuning.steepQueue / workers, tuning.firstWindow);
+    const seconds = Math.max(1, elapsedMs / 1_000);
+    const minLaterQueue = Math.max(tuning.steepQueue / (workers * seconds), tuning.firstWindow);
+    const isSteep = share >= STEEP_QUEUE_SHARE && laterQueue >= minLaterQueue;
     const isLong = isSteep || waiting >= tuning.growingQueue;
     const minElapsedMs = workers > 1 ? tuning.growingMs / 2 : tuning.growingMs;
     if (isLong && elapsedMs >= minElapsedMs && this.#forecast.isGrowing) return true;

@@ -91,8 +91,9 @@ export interface PoolTuning {
   readonly growingQueue: number;
   readonly growingMs: number;
   /**
-   * A queue that grows steeply only has to reach this length soon, divided by the number of workers.
-   * With more cores, an early start gains more, and takes less from this thread if it was in vain.
+   * A queue that grows steeply only has to reach this length soon, divided by the number of workers
+   * and by the seconds so far. With more cores, an early start gains more. And the longer a search has
+   * run, the less a start in vain adds to its cost.
    */
   readonly steepQueue: number;
   /**
@@ -127,7 +128,7 @@ export const DEFAULT_POOL_TUNING: PoolTuning = {
   longQueue: 300_000,
   growingQueue: 100_000,
   growingMs: 1_000,
-  steepQueue: 16_384,
+  steepQueue: 65_536,
   startCostMs: 200,
   warmUpCostFactor: 1,
   loaderCostMs: 450,

@@ -5,9 +5,7 @@ import { DEFAULT_POOL_TUNING } from "../../../../../checker/engines/compiled/thr
 
 test.for([
   { expanded: 4_000, queued: 3_000, workers: 7, starts: true },
-  { expanded: 4_000, queued: 3_000, workers: 1, starts: true },
-  { expanded: 1_000, queued: 1_500, workers: 1, starts: true },
-  { expanded: 1_000, queued: 700, workers: 1, starts: false },
+  { expanded: 4_000, queued: 3_000, workers: 1, starts: false },
   { expanded: 30_000, queued: 5_000, workers: 1, starts: false },
   { expanded: 30_000, queued: 20_000, workers: 1, starts: true },
   { expanded: 30_000, queued: 5_000, workers: 7, starts: false },
@@ -21,6 +19,19 @@ test.for([
     const policy = new StartPolicy({ kernel, warmUpMs: 500 } as Stepper);
     policy.record(1_000);
     expect(policy.shouldStart(DEFAULT_POOL_TUNING, workers)).toBe(starts);
+  },
+);
+
+test.for([
+  { seconds: 1, starts: false },
+  { seconds: 3, starts: true },
+])(
+  "a short queue that grows steeply starts a worker after $seconds seconds: $starts",
+  ({ seconds, starts }) => {
+    const kernel = { head: 1_000, count: 2_500 };
+    const policy = new StartPolicy({ kernel, warmUpMs: 900 * seconds } as Stepper);
+    policy.record(1_000 * seconds);
+    expect(policy.shouldStart(DEFAULT_POOL_TUNING, 1)).toBe(starts);
   },
 );
 
