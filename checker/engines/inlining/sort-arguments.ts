@@ -5,7 +5,10 @@ import type { ScalarSchema } from "../../model/schema/schema.ts";
 import { bail } from "./runtime/bail.ts";
 import { toOriginal, toTwin } from "./runtime/twins.ts";
 
-/** Returns a function that sorts a list of twins and drops its duplicates. It bails outside the domain. */
+/**
+ * Returns a function that sorts a list of twins and drops its duplicates. It bails outside the
+ * domain.
+ */
 export const createArgumentSorter = (domain: ScalarSchema): ((offered: unknown[]) => unknown[]) => {
   const indexes = new Map<unknown, number>();
   const twins = new Map<number, unknown>();

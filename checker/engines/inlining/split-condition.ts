@@ -1,4 +1,5 @@
-// Splits a guard at its `&&`, so that each operand is tested as soon as its parameters are chosen. In
+// Splits a guard at its `&&`, so that each operand is tested as soon as its parameters are chosen.
+// In
 //
 //     (s, { from, to }) => s.node[from].isUp && from !== to
 //
@@ -21,7 +22,9 @@ const listOperands = (node: Node): Node[] =>
     ? [...listOperands(node.left), node.right]
     : [node];
 
-/** Whether the operands share no variable but the state and the arguments, which have plain names. */
+/**
+ * Whether the operands share no variable but the state and the arguments, which have plain names.
+ */
 const canSplit = ({ node, scope }: Lambda): boolean => {
   if (node.type !== "ArrowFunctionExpression" || node.params.length > 2) return false;
   const [state, pattern] = node.params;

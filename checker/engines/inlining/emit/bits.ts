@@ -1,4 +1,5 @@
-// Emits the code that reads and writes bit fields. That code sees both states as one array, `WORDS`.
+// Emits the code that reads and writes bit fields. That code sees both states as one array,
+// `WORDS`.
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
 import { MAX_WORDS } from "../../compiled/state/encoding/words.ts";
 import type { Place } from "../runtime/places.ts";

@@ -114,7 +114,10 @@ export class Join {
     return decodeRank(this.#out, coder, this.#variable, mayBeUndefined);
   }
 
-  /** Joins the ranks of strings, so that the result can still choose a key or be compared by its rank. */
+  /**
+   * Joins the ranks of strings, so that the result can still choose a key or be compared by its
+   * rank.
+   */
   #joinDomains(values: readonly Value[]): Computed | undefined {
     const domains = values.map((one) =>
       one.kind === "constant" ? [one.value] : findSmallDomain(one),

@@ -13,7 +13,9 @@ export type Code = (string | Code)[];
 
 const MAX_STATEMENTS = 6_000;
 const MIN_SEPARATE_STATEMENTS = 40;
-/** Runs 1, 2, 4 and so on of each branch, up to this one, are repeated by the spec's own function. */
+/**
+ * Runs 1, 2, 4 and so on of each branch, up to this one, are repeated by the spec's own function.
+ */
 const LAST_SAMPLED_RUN = 256;
 
 const toText = (code: Code): string =>
@@ -63,7 +65,9 @@ export class CodeWriter {
     this.emit(`if (${condition}) throw BAIL;`);
   }
 
-  /** Call this at the start of a branch that the spec has written. Only runs with `condition` count. */
+  /**
+   * Call this at the start of a branch that the spec has written. Only runs with `condition` count.
+   */
   sampleFirstRuns(condition = "true"): void {
     const runs = `${this.refer({ runs: 0 })}.runs`;
     const isDue = `${condition} && ${runs} < ${LAST_SAMPLED_RUN} && (${runs}++ & ${runs}) === 0`;

@@ -39,7 +39,9 @@ export abstract class Emitter extends CodeWriter {
   readonly facts: Facts;
   readonly read: Set<Place> = new Set();
   mayReadGhosts = false;
-  /** Whether `some` and `every` go on after they know their result. See symmetry/symmetry-proof.ts. */
+  /**
+   * Whether `some` and `every` go on after they know their result. See symmetry/symmetry-proof.ts.
+   */
   visitsAllIds = false;
   /** Counts the reads of ghosts that may affect something other than a ghost. */
   ghostReads = 0;
@@ -212,7 +214,9 @@ export abstract class Emitter extends CodeWriter {
     this.#replaced.push({ place, at: this.clock++ });
   }
 
-  /** Call this before each change of an object that exists at run time. `key` is what is assigned. */
+  /**
+   * Call this before each change of an object that exists at run time. `key` is what is assigned.
+   */
   noteObjectChange(object: Value, key?: Value): void {
     const { facts } = this;
     this.changes++;

@@ -48,7 +48,9 @@ export const writeCell = (out: Emitter, part: StatePart, offset: string, value: 
   if (rows !== undefined) out.emit(`${rows}.replace(${cell}, ${writeIsShared(out, value)});`);
 };
 
-/** Returns code for whether the function can still reach a mutable object in a value that it stores. */
+/**
+ * Returns code for whether the function can still reach a mutable object in a value that it stores.
+ */
 const writeIsShared = (out: Emitter, value: Value): string => {
   if (isStatic(value)) return "true";
   const tests = listSharedObjects(value).map((code) => `${out.refer(isMutable)}(${code})`);

@@ -3,7 +3,10 @@
 import { getText, type Node } from "../../../loader/syntax/nodes.ts";
 import { quoteCode } from "../../translation/quote-code.ts";
 
-/** Inside a branch, the emitted code bails when it gets there. Otherwise the function is not inlined. */
+/**
+ * Inside a branch, the emitted code bails when it gets there. Otherwise the function is not
+ * inlined.
+ */
 export class UnsupportedCode {
   /** Completes the sentence "It is not inlined, because ...". */
   readonly reason: string;

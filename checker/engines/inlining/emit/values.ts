@@ -72,7 +72,7 @@ export interface ProxyValue {
 }
 
 /** A value that must not be used, such as a variable before its declaration. */
-export interface Unknown {
+interface Unknown {
   readonly kind: "unknown";
 }
 

@@ -33,8 +33,8 @@ const locateBit = (out: Emitter, { place, index }: StatePart, rank: string): str
 };
 
 /**
- * Calls a method of the part's `PackedCollection` that takes a member, and returns code for its result.
- * A narrow member is ranked here, where a literal need not be allocated.
+ * Calls a method of the part's `PackedCollection` that takes a member, and returns code for its
+ * result. A narrow member is ranked here, where a literal need not be allocated.
  */
 const callWithMember = (out: Emitter, part: StatePart, method: string, member: Value): string => {
   const { coder } = part.place;

@@ -33,7 +33,9 @@ const DOMAIN_VALUES = new WeakSet<object>();
 /** Whether an array was read as the `values` of a domain. */
 export const areDomainValues = (array: object): boolean => DOMAIN_VALUES.has(array);
 
-/** A getter of the spec may give another value each time, so it is inlined like any other function. */
+/**
+ * A getter of the spec may give another value each time, so it is inlined like any other function.
+ */
 export const readConstantMember = (out: Emitter, object: Constant, key: PropertyKey): Value => {
   const { value } = object;
   if (Object(value) === value && !hasTrustedGetters(value)) {

@@ -93,7 +93,8 @@ const emitMutator = (
 
 /**
  * In an effect, `includes` and its kin read the fields of a row from what they look for, which may
- * throw. runtime/methods.ts notices a wrong type by comparing it with a row, and an empty list has none.
+ * throw. runtime/methods.ts notices a wrong type by comparing it with a row, and an empty list has
+ * none.
  */
 const requireRowIfEmpty = (out: Emitter, list: StatePart, sought: Value): void => {
   if (!out.isEffect || isPrimitiveValue(sought)) return;

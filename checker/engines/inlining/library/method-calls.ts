@@ -27,7 +27,9 @@ import { callMapMethod } from "./map-methods.ts";
 import { readMember } from "./members.ts";
 import { isQuantifier } from "./sequences.ts";
 
-/** Whether a constant has the methods of the language or of JavaScript, and not those of the spec. */
+/**
+ * Whether a constant has the methods of the language or of JavaScript, and not those of the spec.
+ */
 const hasKnownMethod = (value: unknown, name: string): boolean =>
   isDomain(value)
     ? isQuantifier(name)
@@ -132,7 +134,10 @@ const callAtRunTime = (
   return out.compute(`${method}(${[receiver, ...codes].join(", ")})`, RESULT_TYPES[name], isFresh);
 };
 
-/** @param isUsedUp Whether the caller goes through the result at once, so that an iterator may be an array. */
+/**
+ * @param isUsedUp Whether the caller goes through the result at once, so that an iterator may be an
+ * array.
+ */
 export const callMethod = (
   out: Emitter,
   target: Value,

@@ -6,13 +6,14 @@
 //
 // In `me.tries++` the key is a constant, and so is `scope`. All of the trap's tests of the key are
 // therefore decided while compiling (folding.ts), and what remains of it is
-// `state.worker[args.self].tries`. The inliner knows nothing about processes: it reads the code that
-// the other engines run. Any other wrapper is seen through in the same way, if
+// `state.worker[args.self].tries`. The inliner knows nothing about processes: it reads the code
+// that the other engines run. Any other wrapper is seen through in the same way, if
 //
 // - the proxy's target is an object literal, and its handler has `get` and `set`;
 // - what it learns from the spec's declarations is in constants, which it searches with
 //   `Object.hasOwn`, `in`, `includes` and loops;
-// - an object that it passes on is a constant, or holds a function or a part of the state. Any other
+// - an object that it passes on is a constant, or holds a function or a part of the state. Any
+// other
 //   object is allocated once it has a name, and its fields are then known only at run time.
 import { toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
@@ -21,7 +22,9 @@ import { refuse } from "../emit/refusals.ts";
 import { constant, isPrimitiveConstant, type ProxyValue, type Value } from "../emit/values.ts";
 import { readConstantMember } from "./constants.ts";
 
-/** An object literal has no fixed fields, so JavaScript accepts whatever the traps return for it. */
+/**
+ * An object literal has no fixed fields, so JavaScript accepts whatever the traps return for it.
+ */
 export const createProxy = (out: Emitter, [target, handler]: readonly Value[]): ProxyValue => {
   if (target?.kind !== "literal" || handler === undefined)
     return refuse("the target of a proxy is not an object literal");

@@ -31,8 +31,7 @@ import {
 } from "../../compiled/state/encoding/words.ts";
 import { bail } from "./bail.ts";
 import type { TwinCoder } from "./coders.ts";
-import { toPlain } from "./helpers.ts";
-import { isTwin, listContent, toOriginal } from "./twins.ts";
+import { isTwin, listContent, toOriginal, toPlain } from "./twins.ts";
 
 type CollectionLayout = BitsetLayout | SlotsLayout | QueuesLayout;
 
@@ -214,7 +213,9 @@ export class PackedCollection {
     CURRENT[(firstBit + rank) >> 5] |= 1 << (firstBit + rank);
   }
 
-  /** The spec's own function reports an overflow, so that the check can give the network more room. */
+  /**
+   * The spec's own function reports an overflow, so that the check can give the network more room.
+   */
   #overflow(): void {
     const { schema } = this.#part;
     if (schema.kind !== "network" || schema.whenFull !== "loseNewest") bail();

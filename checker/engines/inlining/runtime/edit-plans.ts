@@ -7,7 +7,7 @@ import { isPrimitiveType } from "./rank-source.ts";
 import { getRecordClass, type RecordClass } from "./twins.ts";
 
 /** What the syntax of an effect suggests that it edits. */
-export interface EditedNames {
+interface EditedNames {
   /** The fields that it assigns, such as `status` in `job.status = "done"`. */
   readonly assigned: ReadonlySet<string>;
   /** The fields whose value it changes, such as `acks` in `job.acks.add(n)`. */
@@ -33,7 +33,10 @@ export interface EditPlan {
   readonly Twin: RecordClass;
 }
 
-/** Returns the type that an effect can edit in a value of this schema. Tuples and variants have none. */
+/**
+ * Returns the type that an effect can edit in a value of this schema. Tuples and variants have
+ * none.
+ */
 const findEditableType = (schema: Schema) => {
   const type = schema.kind === "optional" ? schema.of! : schema;
   return type.kind === "record" ||
@@ -44,7 +47,10 @@ const findEditableType = (schema: Schema) => {
     : undefined;
 };
 
-/** Lists the members with their names. The elements of a list have none, and a set's cannot be edited. */
+/**
+ * Lists the members with their names. The elements of a list have none, and a set's cannot be
+ * edited.
+ */
 const listMemberTypes = (type: Schema): (readonly [name: string, type: Schema])[] => {
   if (type.kind === "record") return Object.entries(type.fields);
   if (type.kind === "map") return type.keys.values.map((key) => [String(key), type.values]);

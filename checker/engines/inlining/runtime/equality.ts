@@ -44,7 +44,10 @@ export const hasEqual = (items: readonly unknown[], value: unknown): boolean => 
 const isSubset = (some: readonly unknown[], all: readonly unknown[]): boolean =>
   some.every((member) => hasEqual(all, member));
 
-/** A snapshot or an editable row is not the object that the spec has, so its identity must not matter. */
+/**
+ * A snapshot or an editable row is not the object that the spec has, so its identity must not
+ * matter.
+ */
 export const requireIdentity = (value: Untyped): Untyped =>
   isObject(value) && (value.$ === SNAPSHOT || value.$ === EDITABLE) ? bail() : value;
 
@@ -67,7 +70,10 @@ const differsForGood = (row: Untyped, other: Untyped): boolean =>
       (other.$ !== EDITABLE || other.$edit.plan.fixedNames.includes(name)),
   );
 
-/** Compares a field of a message with that of a query, which may write a set as an array and have more fields. */
+/**
+ * Compares a field of a message with that of a query, which may write a set as an array and have
+ * more fields.
+ */
 export const matchesQuery = (field: unknown, wanted: Untyped): boolean => {
   if (field === wanted) return true;
   if (!isObject(field) || !isObject(wanted)) return false;

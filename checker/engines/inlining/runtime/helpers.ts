@@ -1,6 +1,5 @@
 // The functions that inlined code calls by name.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { BAIL, bail } from "./bail.ts";
 import { areEqual, isSame, matchesQuery } from "./equality.ts";
@@ -16,7 +15,7 @@ import {
   requireOwnArray,
 } from "./own-objects.ts";
 import { editMember } from "./row-edits.ts";
-import { EDITABLE, isTwin, listKeys, SetTwin, toOriginal } from "./twins.ts";
+import { EDITABLE, isTwin, listKeys, SetTwin, toOriginal, toPlain } from "./twins.ts";
 
 /** Lists what a spread goes through. */
 const listItems = (value: Untyped): Untyped[] => {
@@ -42,16 +41,6 @@ const checkMissing = (value: Untyped, key: Untyped): void => {
   if (Array.isArray(value) && !(value as Untyped).$isMap) return;
   if (value instanceof SetTwin) bail();
   if (value.$ !== undefined && (!isTwin(value) || value.$[key] !== undefined)) bail();
-};
-
-/** Returns an object that may be spread, because it has no members that start with `$`. */
-export const toPlain = (value: Untyped): Untyped => {
-  if (!isObject(value) || (value.$ === undefined && !(value instanceof SetTwin))) return value;
-  if (value.$plain !== undefined) return value.$plain;
-  const plain: Untyped = {};
-  for (const key of listKeys(value)) plain[key] = value[key];
-  if (!Array.isArray(value) && value.$ !== EDITABLE) value.$plain = plain;
-  return plain;
 };
 
 /** `target[key] = value` */

@@ -6,9 +6,10 @@
 //     s.jobs.reverse();
 //     job.tries++;
 //
-// This effect assigns `status`, so it reads `s.jobs` through an `OpenRows`. That gives it an editable
-// copy of each row, and the same one whenever it reads the cell again. So aliases work as they do in
-// JavaScript. Each edit is written to the cell at once, and `reverse` tells the copies their new cells.
+// This effect assigns `status`, so it reads `s.jobs` through an `OpenRows`. That gives it an
+// editable copy of each row, and the same one whenever it reads the cell again. So aliases work as
+// they do in JavaScript. Each edit is written to the cell at once, and `reverse` tells the copies
+// their new cells.
 //
 // That fails once two objects stand for one row, as after `s.jobs.push(job)` or `s.jobs.push(own)`.
 // Storing an object therefore *seals* it and its new cell, and an edit of either bails.
@@ -24,7 +25,7 @@ import { openValue, type RowHome } from "./row-edits.ts";
 import { EDITABLE, isTwin } from "./twins.ts";
 
 /** What this file needs of a `Place`. */
-export interface RowPlace {
+interface RowPlace {
   readonly coder: TwinCoder;
   readonly cells: readonly (readonly BitField[])[];
   readonly cellsPerPart: number;
@@ -102,7 +103,10 @@ export class OpenRows {
     return (this.#copies[cell] = row.copy = openValue(twin, this.#plan, row, known === SEALED));
   }
 
-  /** Notes that a cell was overwritten. `isShared` says that the effect may still hold the new value. */
+  /**
+   * Notes that a cell was overwritten. `isShared` says that the effect may still hold the new
+   * value.
+   */
   replace(cell: number, isShared: boolean): void {
     noteStored(this.#remove(cell));
     if (isShared) this.#copies[cell] = SEALED;
@@ -110,7 +114,8 @@ export class OpenRows {
 
   /**
    * Notes that a list now has these elements. Its own rows keep their identity.
-   * @param isInPlace Whether a method such as `shift` did that. The rows that it returns stay editable.
+   * @param isInPlace Whether a method such as `shift` did that. The rows that it returns stay
+   * editable.
    */
   replaceList(index: number, items: readonly Untyped[], isInPlace: boolean): void {
     const { cellsPerPart } = this.#place;

@@ -14,8 +14,7 @@ import {
 import type { Codec } from "../../compiled/state/encoding/codec.ts";
 import { bail } from "./bail.ts";
 import { compileWith } from "./compile.ts";
-import { toPlain } from "./helpers.ts";
-import { EDITABLE, isReservedName, SetTwin, toOriginal } from "./twins.ts";
+import { EDITABLE, isReservedName, SetTwin, toOriginal, toPlain } from "./twins.ts";
 
 /** A type with more values is ranked by its codec, and not by a chain of comparisons. */
 const MAX_COMPARED_VALUES = 12;
@@ -44,7 +43,7 @@ const toLiteral = (value: unknown): string =>
   typeof value === "string" ? JSON.stringify(value) : String(value);
 
 /** What the generated code needs of a `TwinCoder`. */
-export interface Ranker {
+interface Ranker {
   readonly id: number;
   readonly schema: Schema;
   readonly codec: Codec;
@@ -127,7 +126,7 @@ class RankWriter {
 }
 
 /** Returns a function that lists the entries of a map, or gives undefined if it has other keys. */
-export const createEntryLister = (schema: MapSchema): ((map: unknown) => unknown[] | undefined) => {
+const createEntryLister = (schema: MapSchema): ((map: unknown) => unknown[] | undefined) => {
   const { listEntries } = getMapShape(schema);
   return (map) => listEntries(Array.isArray(map) ? map.slice() : toPlain(map));
 };

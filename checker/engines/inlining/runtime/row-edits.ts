@@ -19,7 +19,10 @@ interface EditState {
   readonly home: RowHome;
   /** The immutable value that it was opened from. */
   readonly original: unknown;
-  /** Set once another object may stand for the same row. An edit would have to change both, so it bails. */
+  /**
+   * Set once another object may stand for the same row. An edit would have to change both, so it
+   * bails.
+   */
   isSealed: boolean;
 }
 
@@ -50,7 +53,10 @@ export const openValue = (
 const startEdit = (target: Untyped): EditState =>
   target.$ !== EDITABLE || target.$edit.isSealed ? bail() : target.$edit;
 
-/** Returns what a row holds after `value` is stored in it. The two may be one object, so both are sealed. */
+/**
+ * Returns what a row holds after `value` is stored in it. The two may be one object, so both are
+ * sealed.
+ */
 const toMember = (value: unknown, { coder, plan }: MemberPlan, home: RowHome): unknown => {
   if (!isObject(value)) return value;
   noteStored(value);
@@ -92,7 +98,9 @@ export const editList = (list: Untyped, method: string, args: readonly unknown[]
   return result;
 };
 
-/** Gives a set inside a row other members. A loop over it keeps its array, and so the old members. */
+/**
+ * Gives a set inside a row other members. A loop over it keeps its array, and so the old members.
+ */
 export const editSet = (set: Untyped, change: (members: unknown[]) => unknown[]): void => {
   const { plan, home } = startEdit(set);
   if (plan.kind !== "set") bail();

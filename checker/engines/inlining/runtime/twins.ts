@@ -175,3 +175,13 @@ export const toOriginal = (value: Untyped): Untyped => {
   for (const key of listKeys(value)) record[key] = toOriginal(value[key]);
   return record;
 };
+
+/** Returns an object that may be spread, because it has no members that start with `$`. */
+export const toPlain = (value: Untyped): Untyped => {
+  if (!isObject(value) || (value.$ === undefined && !(value instanceof SetTwin))) return value;
+  if (value.$plain !== undefined) return value.$plain;
+  const plain: Untyped = {};
+  for (const key of listKeys(value)) plain[key] = value[key];
+  if (!Array.isArray(value) && value.$ !== EDITABLE) value.$plain = plain;
+  return plain;
+};

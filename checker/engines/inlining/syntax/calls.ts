@@ -1,4 +1,5 @@
-// Evaluates calls, their arguments, and optional chains. An array literal is a list of arguments too.
+// Evaluates calls, their arguments, and optional chains. An array literal is a list of arguments
+// too.
 
 import { isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
@@ -23,7 +24,10 @@ import { readMember } from "../library/members.ts";
 import { callMethod } from "../library/method-calls.ts";
 import type { Evaluator } from "./evaluator.ts";
 
-/** Evaluates the left side of a call or a member. If it `isOptional`, a missing value ends the chain. */
+/**
+ * Evaluates the left side of a call or a member. If it `isOptional`, a missing value ends the
+ * chain.
+ */
 type Link = (node: Untyped, isOptional?: boolean) => Value;
 
 /** Evaluates what a loop or a spread goes through at once. There, `entries()` may give an array. */
@@ -32,7 +36,10 @@ export const evaluateIterable = (out: Evaluator, node: Untyped, scope: Scope): V
     ? evaluateCall(out, node, scope, (inner) => out.evaluate(inner, scope), true)
     : out.evaluate(node, scope);
 
-/** Evaluates the elements of an array or the arguments of a call. Without a spread, it gives a literal. */
+/**
+ * Evaluates the elements of an array or the arguments of a call. Without a spread, it gives a
+ * literal.
+ */
 export const evaluateList = (
   out: Evaluator,
   nodes: readonly Untyped[],

@@ -72,7 +72,9 @@ const hasReturn = (nodes: readonly Node[]): boolean =>
       node.type === "ReturnStatement" || (!isFunction(node) && hasReturn(listChildren(node))),
   );
 
-/** A function that returns only at its end needs no `Join`, so its result may be any kind of value. */
+/**
+ * A function that returns only at its end needs no `Join`, so its result may be any kind of value.
+ */
 const inlineStraightBody = (
   out: Evaluator,
   statements: readonly Untyped[],

@@ -1,4 +1,5 @@
-// Evaluates `{ ... }`. It stays a literal as long as its keys are known, and is allocated otherwise.
+// Evaluates `{ ... }`. It stays a literal as long as its keys are known, and is allocated
+// otherwise.
 
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { requireUnreserved } from "../emit/emitter.ts";
@@ -28,7 +29,8 @@ export const evaluateObject = (out: Evaluator, { properties }: Untyped, scope: S
     // This key would set the prototype.
     if (isKnown && key.value === "__proto__") requireUnreserved(key.value);
     if (isKnown && members === undefined) fields.set(String(key.value), value);
-    // No read finds a field under a symbol, and its reserved name keeps the object from being allocated.
+    // No read finds a field under a symbol, and its reserved name keeps the object from being
+    // allocated.
     else if (key.kind === "constant" && typeof key.value === "symbol" && members === undefined)
       fields.set(SYMBOL_FIELD, UNKNOWN);
     else addMember(toMember(key, value));

@@ -16,7 +16,7 @@ import { findOwnName } from "./scopes.ts";
 export type Binding = "const" | "let" | "assignment";
 
 /** The left side of an assignment. Its object and its key are evaluated once. */
-export interface Target {
+interface Target {
   get(): Value;
   set(value: Value): void;
 }

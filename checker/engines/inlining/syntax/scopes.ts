@@ -22,7 +22,10 @@ export const readLambda = (closures: ClosureReader, fn: object): Lambda => {
 
 export const enterScope = (parent: Scope): Scope => ({ ...parent, parent, names: new Map() });
 
-/** Returns the scope of a block. A name that is used before its declaration is not looked up further out. */
+/**
+ * Returns the scope of a block. A name that is used before its declaration is not looked up further
+ * out.
+ */
 export const enterBlock = (statements: readonly Untyped[], outer: Scope): Scope => {
   const scope = enterScope(outer);
   for (const statement of statements) {

@@ -23,7 +23,9 @@ export interface Results {
   readonly join: Join;
   /** The code of the function itself, outside all of its branches. */
   readonly body: Code;
-  /** Set if its first `return` is sure to run. The result then needs no join, and may be any value. */
+  /**
+   * Set if its first `return` is sure to run. The result then needs no join, and may be any value.
+   */
   only?: Value;
 }
 
@@ -163,7 +165,8 @@ const runSwitch = (out: Evaluator, node: Untyped, outer: Scope, exits: Exits): b
   });
   const onBreak = out.createName("L");
   out.emit(`${onBreak}: switch (${value}) {`);
-  // For a known string, only the cases from the matching one on are read, up to the first that ends.
+  // For a known string, only the cases from the matching one on are read, up to the first that
+  // ends.
   const isKnown = discriminant.kind === "constant" && typeof discriminant.value === "string";
   const first = heads.includes(`case ${value}`) ? `case ${value}` : "default";
   let isReached = !isKnown;
