@@ -1,7 +1,6 @@
 // Wraps the decoded lists and maps that an effect edits, so that `===` compares their elements by
 // content.
 import { createPrintableProxy } from "../../../../../specs/language/inspect.ts";
-import { isInterned } from "../../../../../specs/language/types/intern.ts";
 import {
   copyOnStore,
   DRAFT_ARRAYS,
@@ -15,59 +14,10 @@ import {
   type Untyped,
 } from "../../../../model/schema/schema.ts";
 import { normalize } from "../../../../model/schema/values.ts";
-import { getListMethods, type ListSource } from "./list-methods.ts";
-
-/** Reads and writes the elements of a container as its wrapper does. */
-class InternedElements implements ListSource {
-  readonly container: Untyped;
-  readonly #element: Schema;
-  /** For each index, the last value there that needed no interning. */
-  readonly #interned: unknown[] = [];
-
-  constructor(container: object, element: Schema) {
-    this.container = container;
-    this.#element = element;
-  }
-  get length(): number {
-    return this.container.length;
-  }
-  at(index: number): unknown {
-    const value = this.container[index];
-    if (value === this.#interned[index]) return value;
-    const shown = this.show(value);
-    if (shown === value && isInterned(value)) this.#interned[index] = value;
-    return shown;
-  }
-  /** Returns what the effect sees of a stored value. */
-  show(value: unknown): unknown {
-    const interned = normalize(this.#element, value);
-    return interned === value || Object.isFrozen(this.container) ? value : interned;
-  }
-  push(value: unknown): number {
-    return this.container.push(copyOnStore(this.#element, value));
-  }
-}
 
 // These map each wrapper of `withInternedElements` to its container, and back.
-const targets = new WeakMap<object, InternedElements>();
+const targets = new WeakMap<object, Untyped>();
 const proxies = new WeakMap<object, object>();
-
-function push(this: object, ...values: unknown[]): number {
-  const elements = values.length === 1 ? targets.get(this) : undefined;
-  return elements ? elements.push(values[0]) : Array.prototype.push.apply(this, values);
-}
-
-/** For each native method, a replacement that does not go through the proxy for every element. */
-let fastMethods: Map<unknown, unknown> | undefined;
-
-const toFastMethod = (native: unknown): unknown => {
-  fastMethods ??= new Map(
-    Object.entries({ ...getListMethods("draft", (list) => targets.get(list as object)), push }).map(
-      ([name, method]) => [Reflect.get(Array.prototype, name), method],
-    ),
-  );
-  return fastMethods.get(native) ?? native;
-};
 
 /** Whether some values of this type are objects. */
 export const hasObjectValues = (schema: Schema): boolean =>
@@ -79,11 +29,7 @@ export const hasObjectValues = (schema: Schema): boolean =>
  * Wraps a list or a map of values, so that reading an element gives the interned value even if the
  * effect has just written a literal there.
  */
-export const withInternedElements = <T extends object>(
-  container: T,
-  element: Schema,
-  allowsFastMethods: boolean,
-): T => {
+export const withInternedElements = <T extends object>(container: T, element: Schema): T => {
   // A proxy must return a frozen target's own values, so only a working copy can replace those.
   if (Object.isFrozen(container)) {
     const hasLiteral = Object.values(container).some((one) => normalize(element, one) !== one);
@@ -91,24 +37,20 @@ export const withInternedElements = <T extends object>(
   }
   const cached = proxies.get(container);
   if (cached) return cached as T;
-  const elements = new InternedElements(container, element);
-  const hasFastMethods = allowsFastMethods && Object.getPrototypeOf(container) === Array.prototype;
   const traps: ProxyHandler<T> = {
     get: (target: Untyped, name) => {
       const value = target[name];
       if (typeof value === "object" && value !== null && typeof name === "string")
-        return elements.show(value);
-      if (typeof value !== "function") return value;
-      const method = hasFastMethods ? toFastMethod(value) : value;
-      if (!SEARCH_METHODS.has(name)) return method;
+        return Object.isFrozen(target) ? value : normalize(element, value);
+      if (typeof value !== "function" || !SEARCH_METHODS.has(name)) return value;
       return (sought: unknown, ...rest: unknown[]) =>
-        method.call(proxy, normalize(element, sought), ...rest);
+        value.call(proxy, normalize(element, sought), ...rest);
     },
     set: (target, name, value) => Reflect.set(target, name, copyOnStore(element, value)),
   };
   const proxy: T = createElementsProxy(container, element, traps);
   DRAFT_ARRAYS.add(proxy);
-  targets.set(proxy, elements);
+  targets.set(proxy, container);
   proxies.set(container, proxy);
   return proxy;
 };
@@ -124,4 +66,4 @@ export const createElementsProxy = <T extends object>(
     : createPrintableProxy(container, traps);
 
 /** Returns the container behind a wrapper of `withInternedElements`. Other values are unchanged. */
-export const unwrapElements = <T>(value: T): T => targets.get(value as object)?.container ?? value;
+export const unwrapElements = <T>(value: T): T => targets.get(value as object) ?? value;
