@@ -9,6 +9,7 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { Search } from "../../../../checker/search/search.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 import { BATCHED, runToEnd, UNCOMPARED, withoutAudits } from "../compiled/summary.ts";
+import { INLINED, listInlined } from "../inlining/inlined-search.ts";
 import { listTranslated } from "../translation/translated-search.ts";
 import { CellSpec, describeOutcome } from "./cell-spec.ts";
 import { type Cell, compileCell, FULL_READ, hash, readAlone } from "./cells.ts";
@@ -45,6 +46,7 @@ const TUNINGS = {
     ...UNCOMPARED,
     translation: { createTranslator: createQuickTranslator, fromPaths: 1 },
   },
+  inlined: INLINED,
 } satisfies Record<string, Tuning>;
 
 const SYMBOLIC: EngineOptions = {
@@ -56,7 +58,7 @@ export type Engine = keyof typeof TUNINGS | "symbolic" | "inPlace";
 export const ENGINES = [...Object.keys(TUNINGS), "symbolic", "inPlace"] as readonly Engine[];
 
 /** How much the searches have used the fast paths that their tunings ask for. */
-export const USAGE = { statesInWasm: 0, translatedGuards: 0 };
+export const USAGE = { statesInWasm: 0, translatedGuards: 0, inlinedFunctions: 0 };
 
 /** Each state tries the guards of all cells, so a larger spec takes longer for each. */
 const CELLS_PER_SPEC = 24;
@@ -72,6 +74,7 @@ const runSearch = (subject: CellSpec, tuning?: Tuning): Outcome => {
   const status = runToEnd(search);
   USAGE.statesInWasm += search.batched?.() ?? 0;
   if (tuning?.translation) USAGE.translatedGuards += listTranslated(search).length;
+  if (tuning?.inlining) USAGE.inlinedFunctions += listInlined(search).length;
   if (search.findings.length > 0) return `${search.findings[0].property} differs from the effect`;
   return status === "exhausted" ? Array.from(search.stored(), (s) => subject.describe(s)) : status;
 };

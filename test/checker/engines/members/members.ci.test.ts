@@ -28,7 +28,7 @@ const findKind = (name: string): Kind => KINDS.find((kind) => kind.name === name
 
 /** WebAssembly reuses the results of the first, and the other slow ones share most of its accessors. */
 const QUICK_ENGINES: Engine[] = ["memoized", "direct", "inPlace"];
-const SLOW_ENGINES: Engine[] = ["webAssembly", "translated", "symbolic"];
+const SLOW_ENGINES: Engine[] = ["webAssembly", "translated", "inlined", "symbolic"];
 
 test("the kinds have every encoding of the compiled engine", () => {
   const describeEncoding = (part: PartLayout): string => {
@@ -82,12 +82,13 @@ if (isLarge)
       });
   });
 
-test("the comparison reaches WebAssembly and the translator", async () => {
+test("the comparison reaches WebAssembly, the translator and the inliner", async () => {
   const before = { ...USAGE };
   const cells = [readAlone("V.size"), readAfter("V.size", "V.delete(K)")];
   expect(await listDifferences(findKind("partialMap of range by numbers"), cells)).toEqual([]);
   expect(USAGE.statesInWasm).toBeGreaterThan(before.statesInWasm);
   expect(USAGE.translatedGuards).toBeGreaterThan(before.translatedGuards);
+  expect(USAGE.inlinedFunctions).toBeGreaterThan(before.inlinedFunctions);
 });
 
 test.for(["unordered", "ordered"])("the symbolic engine clears an %s network", async (family) => {

@@ -14,6 +14,7 @@ import {
   record,
   spec,
 } from "../../../../specs/language/index.ts";
+import { INLINED } from "../inlining/inlined-search.ts";
 import { TRANSLATED_IN_WASM } from "./translated-search.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: these guards break the rules of the types.
@@ -63,7 +64,7 @@ const listTranslated = ({ profile = [] }: Awaited<ReturnType<typeof run>>) =>
 
 const [first] = Node.values;
 
-test.for<[string, Condition, RegExp, boolean?]>([
+const MISTAKES: [string, Condition, RegExp, boolean?][] = [
   ["throws", (s, n) => s.node[n].lvl > 0, /lvl/],
   ["throws before an operand that decides", (s, n) => s.node[n].lvl > 0 || true, /lvl/],
   ["returns a number", () => 1, /true or false, got 1/],
@@ -79,7 +80,9 @@ test.for<[string, Condition, RegExp, boolean?]>([
     /used as a truth value/,
   ],
   ["is not symmetric", (_, n) => n !== first, /not symmetric/, true],
-])(
+];
+
+test.for(MISTAKES)(
   "a translated guard that %s gives the same error as without a diagram",
   async ([, ifDeep, message, symmetry]) => {
     const result = await run(createLadder(ifDeep), TRANSLATED_IN_WASM.translation, symmetry);
@@ -88,6 +91,17 @@ test.for<[string, Condition, RegExp, boolean?]>([
     expect(result.message).toBe((await run(createLadder(ifDeep), undefined, symmetry)).message);
   },
 );
+
+test.for(MISTAKES)("so does an inlined guard that %s", async ([, ifDeep, message, symmetry]) => {
+  const inlining = { ...INLINED.inlining, skipsSamples: false };
+  const options: EngineOptions = {
+    symmetry: symmetry === true,
+    // The second opinion would find the mistake by itself.
+    secondOpinion: false,
+    [TUNING_OPTION]: { ...INLINED, inlining },
+  };
+  expect((await check(createLadder(ifDeep), options)).message).toMatch(message);
+});
 
 const followBosses: Condition = (s, n) => {
   let top = n;

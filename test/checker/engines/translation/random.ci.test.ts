@@ -217,11 +217,11 @@ describe.for([false, true])(
       );
     });
 
-    test.skipIf(symmetry)("and so does an inlined search", () => {
+    test("and so does an inlined search", () => {
       expectSameResults(
         (model) => createCompiledSearch(withoutAudits(model), INLINED),
         "single",
-        (search) => listInlined(search).length >= 3,
+        (search) => listInlined(search).length >= (symmetry ? 1 : 3),
         [],
       );
     });

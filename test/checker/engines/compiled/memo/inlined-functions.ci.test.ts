@@ -28,7 +28,13 @@ import {
   withoutAudits,
 } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../threads/in-process-pool.ts";
-import { createLateSpec, type LateCode, longCounter, replicatedLogs } from "./inlined-specs.ts";
+import {
+  createFirstComeSpec,
+  createLateSpec,
+  type LateCode,
+  longCounter,
+  replicatedLogs,
+} from "./inlined-specs.ts";
 import { LIMITED_MEMOS } from "./limited-memos.ts";
 
 /** Switches between the memos and inlined code every few states, and takes samples. */
@@ -153,6 +159,15 @@ describe("with symmetry", () => {
       "logs: grows",
     ]);
     expect(search.sampled).toEqual([]);
+  });
+
+  test.for([true, false])("a guard that throws only in one order of ids fails (%s)", (isFirst) => {
+    const subject = withoutAudits(buildModel(createFirstComeSpec(isFirst), undefined, true));
+    const search = createCompiledSearch(subject, INLINED);
+    const error = runToEnd(search);
+    expect(error).toMatch(/^SpecError: first-come\.stop/);
+    expect(error).toBe(runToEnd(createCompiledSearch(subject, UNCOMPARED)));
+    expect(listInlined(search)).toContain("stop");
   });
 
   test("an action that has lost its memo is inlined, and reported as sampled", () => {

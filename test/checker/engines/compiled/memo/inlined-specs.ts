@@ -118,3 +118,31 @@ export const longCounter = instance(
     }),
   {},
 );
+
+/** The guard of `stop` is true if it asks the node that has a note first, and otherwise it throws. */
+export const createFirstComeSpec = (isFirstNoted: boolean) =>
+  instance(() => {
+    const Node = ids("node", 2);
+    return spec({
+      name: "first-come",
+      symmetric: [Node],
+      state: {
+        isChosen: mapOf(Node, boolean),
+        notes: listOf(record({ isOk: boolean }), { atMost: 1 }),
+      },
+      init: { isChosen: false, notes: [{ isOk: true }] },
+      actions: {
+        choose: {
+          params: { n: Node },
+          guard: (s) => Node.every((one) => !s.isChosen[one]),
+          effect: (s, { n }) => void (s.isChosen[n] = true),
+        },
+        stop: {
+          guard: (s) =>
+            Node.some((n) => s.isChosen[n]) &&
+            Node.some((n) => s.notes[s.isChosen[n] === isFirstNoted ? 0 : 1].isOk),
+          effect: () => {},
+        },
+      },
+    });
+  }, {});
