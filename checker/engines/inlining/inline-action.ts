@@ -3,8 +3,9 @@
 
 import type { ModelAction, Parameter } from "../../model/definition/model.ts";
 import { listLossyNetworks } from "../../model/state/leaves.ts";
+import type { InlinedAction } from "../compiled/memo/inliner.ts";
 import type { StepSink } from "../compiled/memo/memoized-actions.ts";
-import type { InlinedAction, Refusal } from "../compiled/memo/translator.ts";
+import type { Refusal } from "../compiled/memo/translator.ts";
 import { UNCATCHABLE } from "../compiled/state/encoding/errors.ts";
 import { clearLosses } from "../compiled/state/encoding/losses.ts";
 import { pickItem } from "./emit/ranks.ts";

@@ -2,7 +2,8 @@
 
 import type { SpecFunction } from "../../loader/captures/closures.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
-import type { InlinedPredicate, Refusal } from "../compiled/memo/translator.ts";
+import type { InlinedPredicate } from "../compiled/memo/inliner.ts";
+import type { Refusal } from "../compiled/memo/translator.ts";
 import { UNCATCHABLE } from "../compiled/state/encoding/errors.ts";
 import { computeMasks } from "../compiled/state/encoding/masks.ts";
 import { MAX_WORDS } from "../compiled/state/encoding/words.ts";

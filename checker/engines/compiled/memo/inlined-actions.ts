@@ -5,8 +5,9 @@ import type { Model, ModelAction } from "../../../model/definition/model.ts";
 import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
 import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import { InlinedCode, type InlinedFunctions } from "./inlined-functions.ts";
+import type { InlinedAction } from "./inliner.ts";
 import type { MemoizedActions, StepSink } from "./memoized-actions.ts";
-import type { InlinedAction, Refusal } from "./translator.ts";
+import type { Refusal } from "./translator.ts";
 
 const STEP_PROPERTY_NEEDS_MEMO: Refusal =
   "a refinement or a step property that is not inlined needs its memo";

@@ -6,7 +6,8 @@ import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import type { CostMeter } from "./cost-meter.ts";
 import type { StepLabel } from "./equivariance.ts";
 import { InlinedCode, type InlinedFunctions } from "./inlined-functions.ts";
-import type { InlinedPredicate, Refusal } from "./translator.ts";
+import type { InlinedPredicate } from "./inliner.ts";
+import type { Refusal } from "./translator.ts";
 
 const HAS_RIVALS: Refusal =
   "objects that the spec lists may have equal copies, so every comparison must be checked";

@@ -1,8 +1,12 @@
 // Skips properties that a step cannot have affected, because it wrote no bits that they read.
 import { MAX_WORDS } from "../state/encoding/words.ts";
-import type { MemoizedPredicate } from "./memoized-predicates.ts";
 
 type Reads = ReadonlyMap<number, number>;
+
+interface TrackedProperty {
+  /** The bits that it was ever seen to read, by word. Undefined if it may read any. */
+  readonly reads: Reads | undefined;
+}
 
 /** This many properties get a bit in a dirty mask. Any others are always evaluated. */
 export const MAX_TRACKED_PROPERTIES = 31;
@@ -16,7 +20,7 @@ export const MAX_TRACKED_PROPERTIES = 31;
  * until the steps are compiled again.
  */
 export class PropertyDependencies {
-  readonly #properties: (() => MemoizedPredicate<unknown>)[] = [];
+  readonly #properties: (() => TrackedProperty)[] = [];
   /** The bits that each property was known to read when the steps were last compiled. */
   #frozen: (Reads | undefined)[] = [];
   /** Two masks: properties dirty after every step, and after every step from the current state. */
@@ -25,7 +29,7 @@ export class PropertyDependencies {
   stepPropertyBits: number | undefined = 0;
 
   /** Registers a property and returns its bit, or 0 if no bit is left. */
-  add(property: () => MemoizedPredicate<unknown>): number {
+  add(property: () => TrackedProperty): number {
     return this.#properties.length < MAX_TRACKED_PROPERTIES
       ? 1 << (this.#properties.push(property) - 1)
       : 0;
