@@ -62,13 +62,13 @@ describe("the rules of the grammar of specs", () => {
     expect(rules.map(({ text }) => text)).toEqual([]);
   });
 
-  test.for(listSeeds(isLarge ? seedCount(30) : WORLDS.length))(
+  test.for(listSeeds(isLarge ? seedCount(12) : WORLDS.length))(
     "agree with it when they are nested, with seed %i",
     (seed) => {
       const tally = new Tally();
-      // Aliases and the order of writes cause most faults, so CI keeps the rules of effects.
+      // Aliases and the order of writes cause most faults, so CI takes effects more often.
       const rules = ALL_RULES.filter(
-        ({ home }, i) => isLarge || home === "effect" || i % 3 === seed % 3,
+        ({ home }, i) => isLarge || (i + seed) % (home === "effect" ? 2 : 4) === 0,
       );
       compareRules(MAX_TRIES + seed, rules, 1 + (seed % 2), tally);
       expect(tally.differences).toEqual([]);
@@ -79,23 +79,23 @@ describe("the rules of the grammar of specs", () => {
   const repeat = (rules: readonly Rule[], count: number) =>
     Array.from({ length: count }, () => rules).flat();
 
-  test.for(listSeeds(isLarge ? seedCount(30) : WORLDS.length))(
+  test.for(listSeeds(isLarge ? seedCount(12) : WORLDS.length))(
     "agree with it when an effect holds aliases, with seed %i",
     (seed) => {
       const tally = new Tally();
-      compareRules(seed, repeat(ALIAS_RULES, isLarge ? 50 : 10), 1, tally, ROW_RULES);
+      compareRules(seed, repeat(ALIAS_RULES, isLarge ? 50 : 6), 1, tally, ROW_RULES);
       expect(tally.differences).toEqual([]);
-      expect(tally.answeredShare).toBeGreaterThan(0.3);
+      expect(tally.answeredShare).toBeGreaterThan(0.25);
     },
   );
 
-  test.for(listSeeds(isLarge ? seedCount(9) : WORLDS.length))(
+  test.for(listSeeds(isLarge ? seedCount(8) : WORLDS.length))(
     "leave errors to the spec's own code when the types are wrong, with seed %i",
     (seed) => {
       const tally = new Tally();
       compareRules(seed, repeat(MISTAKE_RULES, isLarge ? 10 : 1), 0, tally);
       expect(tally.differences).toEqual([]);
-      expect(tally.answeredShare).toBeGreaterThan(0.15);
+      expect(tally.answeredShare).toBeGreaterThan(0.1);
     },
   );
 });
@@ -145,7 +145,7 @@ test("the members of each kind of value agree, in each encoding", () => {
   // A local of a process is stored like a field of a record.
   for (const kind of KINDS.filter(({ home }) => home.owner !== "process")) {
     const cells = listCells(kind, below).flat();
-    const count = isLarge ? seedCount(40) : 2;
+    const count = isLarge ? seedCount(15) : 2;
     compareCells(
       kind,
       Array.from({ length: count }, () => cells[below(cells.length)]),

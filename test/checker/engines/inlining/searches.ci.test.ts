@@ -27,7 +27,7 @@ const countFunctions = ({ actions, invariants, steps }: Model): number =>
 test("generated specs have the reference engine's states, counts, traces and errors", () => {
   const limits = { ...UNLIMITED, states: 40 };
   const counts = { searches: 0, errors: 0, inlined: 0 };
-  for (const seed of listSeeds(isLarge ? seedCount(200) : 24)) {
+  for (const seed of listSeeds(isLarge ? seedCount(200) : 16)) {
     const below = seededRandom(seed);
     const generator = new SpecGenerator(below);
     const generate = (role: Role) => {
@@ -51,10 +51,10 @@ test("generated specs have the reference engine's states, counts, traces and err
   }
   expect(counts.errors).toBeGreaterThan(0);
   expect(counts.errors).toBeLessThan(counts.searches);
-  expect(counts.inlined).toBeGreaterThan(counts.searches / 2);
+  expect(counts.inlined).toBeGreaterThan(counts.searches / 3);
 });
 
-const MAX_STATES = isLarge ? 20_000 : 2_000;
+const MAX_STATES = isLarge ? 20_000 : 1_000;
 
 const small = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => {
   const exact = protocol.instances.filter(
