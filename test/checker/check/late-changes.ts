@@ -117,6 +117,10 @@ export const checkLateChange = (
   options: CheckOptions = {},
 ): Promise<Result> => {
   const translation = USES[constants.bug].isTranslated && { createTranslator, fromPaths: 1 };
-  const tuned: EngineOptions = { ...options, [TUNING_OPTION]: { translation } };
+  // The bugs are in the memos, so those must not rest.
+  const tuned: EngineOptions = {
+    ...options,
+    [TUNING_OPTION]: { translation, inlining: undefined },
+  };
   return check(instance(lateChange, constants, { name: "change" }), tuned);
 };
