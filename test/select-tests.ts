@@ -1,7 +1,7 @@
 // Says which tests `npm test` runs, and which tests mirror a file of the project.
 
 /**
- * The folders that `npm test` runs without arguments, in about two minutes on two cores.
+ * The folders that `npm test` runs without arguments, in under three minutes on two cores.
  * `npm run test:rest` runs all other fast tests, so a new folder cannot be left out of CI.
  */
 export const CORE_FOLDERS: readonly string[] = [
@@ -10,9 +10,7 @@ export const CORE_FOLDERS: readonly string[] = [
   "test/architecture/",
   // The path of a check.
   "test/checker/check/",
-  "test/checker/search/",
   "test/checker/trace/",
-  "test/checker/conform/",
   // The protocols' specs and code, and a comparison of the two.
   ...[
     "clocks",

@@ -111,7 +111,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Internals",
-    maxWords: 18_100,
+    maxWords: 18_600,
     paths: [
       "explanation/architecture",
       "explanation/contributing",
