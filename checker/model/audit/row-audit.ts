@@ -79,11 +79,16 @@ export class RowAudit {
     return this.#readsRows && !this.#found.has(this.#action);
   }
 
+  /** Whether it still looks for equal rows in the calls that the sample leaves out. */
+  get isSearching(): boolean {
+    if (!this.isUndecided) return false;
+    return this.#extraCalls < MAX_EXTRA_CALLS && this.#searchedStates < MAX_SEARCHED_STATES;
+  }
+
   /** Whether to examine a call that the sample leaves out. Equal rows may be rare. */
   isDue(stateType: Schema, getState: () => unknown): boolean {
-    if (!this.isUndecided) return false;
-    if (this.#extraCalls >= MAX_EXTRA_CALLS || this.#searchedStates++ >= MAX_SEARCHED_STATES)
-      return false;
+    if (!this.isSearching) return false;
+    this.#searchedStates++;
     const isDue = hasEqualRows(stateType, getState());
     if (isDue) this.#extraCalls++;
     return isDue;

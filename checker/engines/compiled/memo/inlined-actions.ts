@@ -1,6 +1,7 @@
 // Takes the steps of actions with their inlined code, and compares samples of them with the steps
 // that the spec's own functions give. See inlined-functions.ts.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
+import { getAudit } from "../../../model/audit/spec-audit.ts";
 import type { Model, ModelAction } from "../../../model/definition/model.ts";
 import { DETERMINISM_ADVICE } from "../../../model/semantics/determinism.ts";
 import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
@@ -90,9 +91,19 @@ export class InlinedActions {
   /** Takes the enabled steps of one action, while the memos rest. */
   take(action: number): void {
     const code = this.#isResting[action] ? this.#codes[action].get() : undefined;
-    if (code !== undefined) return this.#run(action, this.#codes[action], code);
+    if (code !== undefined && !this.#mayConfuseRows(action, code))
+      return this.#run(action, this.#codes[action], code);
     this.#memos.messageIndex?.update();
     this.#memos.take(action);
+  }
+
+  /**
+   * `batch.includes(job)` takes two equal rows for one, and has no branch that a sample could wait
+   * for. So such an action keeps its memo while the audit looks for equal rows in its new paths.
+   */
+  #mayConfuseRows(action: number, { branches }: InlinedAction): boolean {
+    if (!branches?.usesIdentity || !this.#shared.takesSamples) return false;
+    return getAudit(this.#model).searchesRows(this.#model.actions[action]);
   }
 
   /** Takes the steps of an action that has no memo. Returns false if it has no code either. */

@@ -25,7 +25,7 @@ export class CodeWriter {
   /** The block that is being written. */
   code: Code = [];
   /** The code sets this flag when it enters a branch that has seldom run. */
-  readonly branches = { isSampleDue: false };
+  readonly branches = { isSampleDue: false, usesIdentity: false };
   /** It advances with each name and event, and so orders them. */
   protected clock = 0;
   readonly #constants = new Map<unknown, string>();
@@ -72,6 +72,16 @@ export class CodeWriter {
     const runs = `${this.refer({ runs: 0 })}.runs`;
     const isDue = `${condition} && ${runs} < ${LAST_SAMPLED_RUN} && (${runs}++ & ${runs}) === 0`;
     this.code.push(`if (${isDue}) ${this.refer(this.branches)}.isSampleDue = true;`);
+  }
+
+  /**
+   * Call this where the code may find or store an object by its identity, as `===` and a `Set` do.
+   * Two equal rows are one object here, and only an audit can tell whether that matters.
+   */
+  noteIdentity(condition: string): void {
+    const branches = this.refer(this.branches);
+    const note = `${branches}.usesIdentity = ${branches}.isSampleDue = true;`;
+    this.code.push(`if (!${branches}.usesIdentity && ${condition}) ${note}`);
   }
 
   /** Returns the name under which the code can refer to an object. */

@@ -17,7 +17,7 @@ import {
   UNKNOWN,
   type Value,
 } from "../emit/values.ts";
-import { copyValue } from "../runtime/own-objects.ts";
+import { copyValue, hasObjectKey } from "../runtime/own-objects.ts";
 import { isReservedName } from "../runtime/twins.ts";
 import { callWithCallback } from "./callbacks.ts";
 import { findConstantRecord } from "./folding.ts";
@@ -158,5 +158,7 @@ export const construct = (out: Emitter, callee: Value, args: readonly Value[]): 
   if (source?.kind === "computed") items = `listItems(${source.code})`;
   else if (source !== undefined) items = toOwnArray(out, source).code;
   const helper = type === Set ? "createSet" : "createMap";
-  return out.compute(`${helper}(${items})`, "object", !out.facts.changesObjects);
+  const created = out.compute(`${helper}(${items})`, "object", !out.facts.changesObjects);
+  out.noteIdentity(`${out.refer(hasObjectKey)}(${created.code})`);
+  return created;
 };

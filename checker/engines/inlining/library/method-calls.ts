@@ -1,6 +1,7 @@
 // Emits `target.name(...args)`, by the kind of the target.
 
 import { isDomain } from "../../../loader/captures/recognize.ts";
+import { isObject } from "../../../model/effects/checked-writes.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { findListChoice, includesChoice } from "../emit/list-choices.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";
@@ -114,6 +115,12 @@ const RESULT_TYPES: Readonly<Record<string, Computed["type"]>> = {
   push: "primitive",
 };
 
+/** These look for their first argument in an array, a `Set` or a `Map`. */
+const SEARCHING_METHODS: ReadonlySet<string> = new Set([
+  ...["includes", "indexOf", "lastIndexOf"],
+  ...["has", "get", "add", "set", "delete"],
+]);
+
 /** Calls a method of runtime/methods.ts. */
 const callAtRunTime = (
   out: Emitter,
@@ -127,6 +134,8 @@ const callAtRunTime = (
   // The result holds only elements of the list, which are immutable or editable in their own right.
   const receiver = out.toCode(target, target.kind === "part" && target.place.kind === "list");
   const codes = args.map((arg) => out.toCode(arg));
+  if (SEARCHING_METHODS.has(name) && args.length > 0 && !isPrimitiveValue(args[0]))
+    out.noteIdentity(`${out.refer(isObject)}(${codes[0]})`);
   if (name === "push" && isOwnObject(target))
     return out.compute(`requireOwnArray(${receiver}).push(${codes.join(", ")})`, "primitive");
   const method = out.refer((isMutator ? MUTATORS : METHODS)[name]);

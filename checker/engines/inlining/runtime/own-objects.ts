@@ -63,6 +63,9 @@ export const createSet = (values: readonly unknown[]): SetTwin => {
   return set;
 };
 
+export const hasObjectKey = (collection: SetTwin | Map<unknown, unknown>): boolean =>
+  (collection instanceof Map ? [...collection.keys()] : collection.$items).some(isObject);
+
 /** `new Map(entries)` */
 export const createMap = (entries: readonly unknown[]): Map<unknown, unknown> =>
   new Map(entries.map(requireArray).map(([key, value]) => [requireIdentity(key), value]));

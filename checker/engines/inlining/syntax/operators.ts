@@ -1,6 +1,6 @@
 // Emits operators. Twins are ordinary values, so most operators are simply copied.
 
-import { areSameItems } from "../../../model/effects/checked-writes.ts";
+import { areSameItems, isObject } from "../../../model/effects/checked-writes.ts";
 import { choose, isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { refuse } from "../emit/refusals.ts";
@@ -57,6 +57,7 @@ const applyEquality = (out: Emitter, operator: string, left: Value, right: Value
     return out.compute(`${one.rank} ${operator} ${other.rank}`, "boolean");
   if (isPrimitiveValue(left) || isPrimitiveValue(right)) return undefined;
   const codes = [out.toCode(left), out.toCode(right)];
+  out.noteIdentity(`${codes.join(" === ")} && ${out.refer(isObject)}(${codes[0]})`);
   if (!out.facts.hasSnapshots) return out.compute(codes.join(` ${operator} `), "boolean");
   if (!isStrict) refuse(`it may compare objects with ${operator}`);
   return out.compute(`${operator === "!==" ? "!" : ""}isSame(${codes.join(", ")})`, "boolean");

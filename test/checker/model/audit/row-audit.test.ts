@@ -162,8 +162,22 @@ test("lodash's isEqual, which looks for fields that a row lacks, is not reported
   expect(await findConfusedList("s.queue = uniqWith(s.queue, isEqual);", [1, 1])).toBeUndefined();
 });
 
+type Job = { readonly id: number };
+
+const DROP_FIRST = {
+  includes: (jobs: readonly Job[]) => jobs.filter((job) => !jobs.slice(0, 1).includes(job)),
+  "!==": (jobs: readonly Job[]) => jobs.filter((job) => job !== jobs[0]),
+  "new Set": (jobs: readonly Job[]) => [...new Set(jobs)].slice(1),
+};
+
+interface RareConstants {
+  times: number;
+  rareTime: number;
+  by?: keyof typeof DROP_FIRST;
+}
+
 /** Two equal rows are in the queue only while the clock is at `rareTime`. */
-const rarelyEqual = ({ times, rareTime }: { times: number; rareTime: number }) =>
+const rarelyEqual = ({ times, rareTime, by = "includes" }: RareConstants) =>
   spec({
     name: "rarely-equal",
     state: { now: range(0, times), queue: listOf(record({ id: range(0, 9) }), { atMost: 2 }) },
@@ -179,8 +193,7 @@ const rarelyEqual = ({ times, rareTime }: { times: number; rareTime: number }) =
       work: {
         guard: (s) => s.queue.length === 2,
         effect: (s) => {
-          const batch = s.queue.slice(0, 1);
-          s.queue = s.queue.filter((job) => !batch.includes(job));
+          s.queue = DROP_FIRST[by](s.queue.slice());
           s.now++;
         },
       },
@@ -200,6 +213,15 @@ test.for([
     expect.stringMatching(/row-audit\.test\.ts:\d+: work takes two equal rows of queue for one/),
   ]);
 });
+
+test.for(["!==", "new Set"] as const)(
+  "equal rows that %s confuses are reported while the memos rest",
+  async (by) => {
+    const subject = instance(rarelyEqual, { times: 3_000, rareTime: 2_983, by });
+    expect((await check(subject, { engine: "compiled" })).verdict).toBe("error");
+    expect(getConfusedRows(subject.spec).get("work")).toBe("queue");
+  },
+);
 
 const Kinds = listOf(record({ kind: range(0, 1) }), { atMost: 2 });
 
