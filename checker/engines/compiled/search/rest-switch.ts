@@ -57,6 +57,7 @@ export class RestSwitch {
 
   /** Call this before expanding. Unless it returns "memos", it has set the kernel's step function. */
   update(expanded: number): RestPhase {
+    this.#host.functions.expandedStates = expanded;
     const phase = this.#choosePhase(expanded);
     if (phase !== this.phase) this.#enter(phase);
     return phase;
