@@ -22,14 +22,15 @@ export const formatHeadlineFigures = (): string => {
   const realistic = (row: string) => readCell("Realistic models", row, "transitions per second");
   const voting = realistic("voting, with guards over quorums");
   const symmetric = realistic("a replicated log, with ordered channels and symmetry");
-  const logs = readCell("Specs with logs", "replicas with logs of records", "states per second");
+  const logs = (column: string) =>
+    readCell("Specs with logs", "three replicas that share six edits", column);
   const verdict = (row: string, column: string) =>
     readCell("Time to a verdict", `gossip, ${row}`, column);
   return `- For a gossip protocol of three nodes with crashes and lost messages, \`quorate check\` finds a reported bug in ${verdict("broken", "`auto`")} CPU seconds. It verifies the fix in ${verdict("corrected", "`auto`")}, liveness included. The exact search alone is still ${verdict("corrected", "exact search").replace(" M", " million")}.
 - On one thread, two-phase commit is checked at ${rate("Quorate")} transitions per second. SPIN checks the same model at ${rate("SPIN 6.5.2")}.
 - That is the best case. Three models written without tuning run at ${symmetric} to ${voting} transitions per second, including startup.
-- Steps that read whole lists of records are the slow case. A model whose replicas pull lists of edits from each other runs at ${logs} states per second.
+- Steps that read whole lists of records are the slow case. A model whose replicas pull lists of edits from each other takes ${logs("CPU seconds")} CPU seconds for ${logs("states").replace(" M", " million")} states.
 
-These figures are from a virtual machine with two cores. [Performance](${PAGE}) has the methods and the hardware.
+These figures are from virtual machines with two cores. [Performance](${PAGE}) has the methods and the hardware.
 `;
 };
