@@ -2,7 +2,7 @@
 import type { ReferenceSearch } from "../engines/reference/reference-search.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { EngineDifference } from "../model/semantics/engine-difference.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { Finding } from "../search/search.ts";
 import type { Pass } from "./self-checks.ts";
 

@@ -2,11 +2,11 @@
 // line to add if the real fault can do less.
 import { triesBothPlaces } from "../../specs/language/processes/fault.ts";
 import { findActor, isDown, listProcesses } from "../../specs/language/running-processes.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { argumentsFromJson, stateFromJson } from "../model/semantics/json.ts";
 import type { Result, Trace } from "../result.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 const IF_NOT = "; if that cannot happen, add ";
 

@@ -1,12 +1,13 @@
 // An enabled request keeps a state from being a deadlock, or every service would begin in one. So if a
 // health check can always be asked for, no state is a deadlock, even where a client waits forever. Only a
 // goal or `terminal` would show that, and a pass without them must not claim "no deadlock".
-import { ignoreSpecErrors } from "../model/call-spec.ts";
+
 import type { Model, ModelAction } from "../model/definition/model.ts";
 import { isProgress, mayBeProgress } from "../model/semantics/progress.ts";
 import { getFinishingGoal } from "../model/semantics/reachability.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { Search } from "../search/search.ts";
 import type { Confirmation } from "./evidence.ts";
 import { skipCheck } from "./skipped-checks.ts";

@@ -4,13 +4,14 @@
 // An exact or a symbolic search records which premises have held. With merged messages or partial
 // order reduction, a search may not know. A second one then looks for a state in which a premise
 // holds, unless the run to a witness already has one.
-import { callSpec } from "../model/call-spec.ts";
+
 import { hasFaultBound, type Model } from "../model/definition/model.ts";
 import { listEnabledProperties } from "../model/definition/properties.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
-import { buildState } from "../model/state/build-state.ts";
 import type { CheckOptions } from "../result.ts";
+import { callSpec } from "../runner/call-spec.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import { buildState } from "../runner/state/build-state.ts";
 import { UNKNOWN_PREMISE } from "../search/liveness/cases.ts";
 import type { EngineRun } from "./engine-run.ts";
 import type { Evidence } from "./evidence.ts";

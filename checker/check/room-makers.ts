@@ -7,10 +7,10 @@
 
 import type { Model, ModelAction } from "../model/definition/model.ts";
 import { listNetworks } from "../model/definition/networks.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import type { Goal } from "../model/semantics/reachability.ts";
 import { listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { Search } from "../search/search.ts";
 import { recordStateReads } from "../trace/explain/state-reads.ts";
 import { mayEffectReadNetwork } from "./growth/network-reads.ts";

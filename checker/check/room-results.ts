@@ -1,8 +1,8 @@
 // Completes the result of a search that was limited to some size of the networks (room.ts).
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { canLoseAnyMessage } from "../model/definition/network-room.ts";
-import { hasRoom, type Schema } from "../model/schema/schema.ts";
 import type { Result } from "../result.ts";
+import { hasRoom, type Schema } from "../runner/schema/schema.ts";
 import { getOverflow } from "./build-result.ts";
 
 const PILE_UP_GUIDE = "node_modules/quorate/docs/how-to/messages.md#keep-messages-from-piling-up";

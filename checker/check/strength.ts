@@ -4,11 +4,11 @@ import { isGenerated } from "../../specs/language/generated.ts";
 import { AT, getRole, INTERNAL, isImplicitAction } from "../../specs/language/process-metadata.ts";
 import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { isBookkeeping, listPartsWithInternals } from "../model/definition/part-internals.ts";
-import { countValues, type Schema, type Untyped } from "../model/schema/schema.ts";
 import { listLeaves } from "../model/state/leaves.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { findConstantLeaves, findConstantMappings } from "../model/symmetry/never-changed.ts";
 import type { SpecCoverage } from "../result.ts";
+import { countValues, type Schema, type Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { SearchCoverage, SearchSummary } from "../search/search.ts";
 
 /** Measures what a complete search did not exercise, which shows how much its verdict is worth. */

@@ -7,13 +7,13 @@
 //   limits only the faults, and a run finishes beyond it (finish-beyond-bound.ts).
 import { hasFaultBound, type Model, type ModelAction } from "../model/definition/model.ts";
 import { listNetworks } from "../model/definition/networks.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { createFinishTest } from "../model/semantics/finish-beyond-bound.ts";
 import { isStuckWithAnyRoom } from "../model/semantics/open-runs.ts";
 import type { Goal } from "../model/semantics/reachability.ts";
 import { VainTries } from "../model/semantics/vain-tries.ts";
 import { describeRun, describeWayToBound, findCutAction } from "../model/semantics/way-to-bound.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import {
   checkCanFinish,
   hasDroppedMessages,

@@ -1,7 +1,7 @@
 // A `wideRange` throws when a search lists its values, but does not know which variable has it.
 import type { AnySpec } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 /** Returns an error that names the variable, if this one is about a wide range in the state. */
 export const nameWideVariable = (error: Untyped, getSpec: () => AnySpec): unknown => {

@@ -4,10 +4,10 @@
 // search is repeated without the bounds. If it still finds no path, the run diverges.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { runWithoutLimits } from "../model/schema/bounds.ts";
 import { isEnabledWithoutBounds } from "../model/semantics/declared-bounds.ts";
 import { applyAction } from "../model/semantics/step.ts";
 import { getStateKey } from "../model/state/state-key.ts";
+import { runWithoutLimits } from "../runner/schema/bounds.ts";
 import type { ExpectedAction } from "./expected-steps.ts";
 import { findOversizedArgument } from "./hints.ts";
 import type { ObservedStep } from "./observed-step.ts";

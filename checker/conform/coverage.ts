@@ -2,9 +2,14 @@
 // which fields were observed, and whether a wrong value in such a field would have been noticed.
 
 import type { Model, ModelAction } from "../model/definition/model.ts";
-import type { Untyped } from "../model/schema/schema.ts";
-import { getMessageSchema, isScalar, type MapSchema, type Schema } from "../model/schema/schema.ts";
 import { getValueKey } from "../model/state/state-key.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import {
+  getMessageSchema,
+  isScalar,
+  type MapSchema,
+  type Schema,
+} from "../runner/schema/schema.ts";
 import type { NamedAction } from "./named-steps.ts";
 import { isBlank, type ObservedPart, type ObservedValues, observePart } from "./observation.ts";
 import type { ObservedStep } from "./observed-step.ts";

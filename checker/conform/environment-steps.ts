@@ -3,7 +3,6 @@
 // program's parts take by themselves count too: a lease expires in the store, where no hook sees it.
 import { isPartEffect } from "../../specs/language/process-metadata.ts";
 import { holdsId } from "../model/audit/id-types.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import {
   type Arguments,
   getParameterSchema,
@@ -11,7 +10,8 @@ import {
   type ModelAction,
 } from "../model/definition/model.ts";
 import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { Divergence, NamedStep } from "./divergence.ts";
 import { listNamedActions } from "./hints.ts";

@@ -5,10 +5,8 @@
 // although y is not trusted. The search gets as far as the team {x}, where `pick({x, y})` also fails
 // because a team is already set. But the code never had that team. So a step that makes the whole
 // change is looked for in several states, and the one with the fewest false conditions is blamed.
-import { ignoreSpecErrors } from "../model/call-spec.ts";
+
 import type { Arguments, GuardCondition, Model, ModelAction } from "../model/definition/model.ts";
-import { fitsLargerBounds, runWithoutLimits } from "../model/schema/bounds.ts";
-import { formatUnknown } from "../model/schema/format.ts";
 import { isEnabledWithoutBounds } from "../model/semantics/declared-bounds.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import {
@@ -17,7 +15,10 @@ import {
   formatStep,
   listArguments,
 } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import { fitsLargerBounds, runWithoutLimits } from "../runner/schema/bounds.ts";
+import { formatUnknown } from "../runner/schema/format.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { describeCondition, explainCondition } from "../trace/explain/failed-guard.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { Attempt, Divergence } from "./divergence.ts";

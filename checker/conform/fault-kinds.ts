@@ -2,7 +2,7 @@
 import type { AnySpec } from "../../specs/language/index.ts";
 import { isPartEffect } from "../../specs/language/process-metadata.ts";
 import { getActionRole } from "../../specs/language/role.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 /** `other` is a fault that the author wrote by hand, or a recovery from one. */
 export type FaultKind = "crash" | "lose" | "duplicate" | "disconnect" | "late" | "other";

@@ -1,8 +1,8 @@
 // Finds the step that code may take together with a reported one (see the spec's `followUps`).
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { callSpec } from "../model/call-spec.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { callSpec } from "../runner/call-spec.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { NamedAction } from "./named-steps.ts";
 
 /** `state` is the one after the reported step. The caller must still check the result's guard. */

@@ -4,15 +4,15 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
-import { evaluatePredicate } from "../model/call-spec.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { applyRoom } from "../model/definition/network-room.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import type { Untyped } from "../model/schema/schema.ts";
-import { buildWithoutSearchLimits } from "../model/schema/search-limits.ts";
-import { buildState } from "../model/state/build-state.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { evaluatePredicate } from "../runner/call-spec.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import { buildWithoutSearchLimits } from "../runner/schema/search-limits.ts";
+import { buildState } from "../runner/state/build-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 /** The network of real code is not bound by a size that only keeps a search finite. */
 const UNLIMITED_ROOM = { size: Number.MAX_SAFE_INTEGER, whenFull: "overflow" } as const;

@@ -5,12 +5,12 @@
 // carried over. Spread over the steps in between, that takes constant time.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { callSpec } from "../model/call-spec.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { Schema, Untyped } from "../model/schema/schema.ts";
-import { getVariableSchemas } from "../model/schema/variables.ts";
-import { buildValue } from "../model/state/build-state.ts";
-import { createPlainMap, createPlainRecord, type PlainState } from "../model/state/plain-state.ts";
+import { callSpec } from "../runner/call-spec.ts";
+import type { Schema, Untyped } from "../runner/schema/schema.ts";
+import { getVariableSchemas } from "../runner/schema/variables.ts";
+import { buildValue } from "../runner/state/build-state.ts";
+import { createPlainMap, createPlainRecord, type PlainState } from "../runner/state/plain-state.ts";
 import { getInitialStates } from "./followed-model.ts";
 
 /** For each constant that may grow, how much of it a state has used. */

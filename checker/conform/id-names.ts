@@ -8,10 +8,10 @@ import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { listIdDomains, unwrapType } from "../model/audit/id-types.ts";
 import type { Model } from "../model/definition/model.ts";
-import { BoundError, fitsLargerBounds } from "../model/schema/bounds.ts";
-import { indexInDomain } from "../model/schema/domain-index.ts";
-import { formatScalar, formatSchema, formatUnknown } from "../model/schema/format.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
+import { BoundError, fitsLargerBounds } from "../runner/schema/bounds.ts";
+import { indexInDomain } from "../runner/schema/domain-index.ts";
+import { formatScalar, formatSchema, formatUnknown } from "../runner/schema/format.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
 import {
   extendsType,
   isAtom,
@@ -20,7 +20,7 @@ import {
   type ScalarSchema,
   type Schema,
   type Untyped,
-} from "../model/schema/schema.ts";
+} from "../runner/schema/schema.ts";
 import type { Divergence } from "./divergence.ts";
 import { createMissingKeyError, getElementSchema, isNullable } from "./observation.ts";
 import { getMemberSchema, PartialValue } from "./partial-value.ts";

@@ -4,7 +4,7 @@
 import type { ImplementationStep } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { formatUnknown } from "../model/schema/format.ts";
+import { formatUnknown } from "../runner/schema/format.ts";
 import type { MappingAdapter } from "./mapping-adapter.ts";
 import type { ObservedStep } from "./observed-step.ts";
 import type { InternedView } from "./tracker.ts";

@@ -2,11 +2,11 @@
 // which is changed in place, so a step costs only as much as it reads and writes.
 import { getAudit } from "../model/audit/spec-audit.ts";
 import { getParameterSchema, type Model } from "../model/definition/model.ts";
-import { formatUnknown, formatValue } from "../model/schema/format.ts";
-import { isValueOf } from "../model/schema/values.ts";
-import { InPlaceState } from "../model/semantics/in-place-state.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { InPlaceState } from "../runner/in-place/in-place-state.ts";
+import { formatUnknown, formatValue } from "../runner/schema/format.ts";
+import { isValueOf } from "../runner/schema/values.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { describeCondition, explainCondition } from "../trace/explain/failed-guard.ts";
 import type { Attempt, Difference, Divergence, MatchedStep } from "./divergence.ts";
 import { findFollowUp } from "./follow-ups.ts";

@@ -4,7 +4,7 @@ import type { ImplementationStep, Mapping } from "../../specs/language/mapping.t
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import type { ObservedStep } from "./observed-step.ts";
 import { EMPTY_VIEW, type InternedView, type Tracker } from "./tracker.ts";
 

@@ -4,12 +4,12 @@
 //
 // The check still fails, because the extra change may be a bug that only looks like that step.
 import { equal } from "../../specs/language/equal.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { isScalar, type Untyped } from "../model/schema/schema.ts";
 import { stateFromJson } from "../model/semantics/json.ts";
 import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import { isScalar, type Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { countArguments } from "./argument-limit.ts";
 import type { Divergence, NamedStep } from "./divergence.ts";
 import { listNamedActions } from "./hints.ts";

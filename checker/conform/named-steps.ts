@@ -2,7 +2,6 @@
 // parameter's domain does not matter.
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { getAudit } from "../model/audit/spec-audit.ts";
-import { callSpec, evaluatePredicate } from "../model/call-spec.ts";
 import {
   type Arguments,
   type GuardCondition,
@@ -11,11 +10,6 @@ import {
   type ModelAction,
   type ParameterSource,
 } from "../model/definition/model.ts";
-import { fitsLargerBounds, isCausedByBound } from "../model/schema/bounds.ts";
-import { indexInDomain } from "../model/schema/domain-index.ts";
-import { formatSchema, formatUnknown } from "../model/schema/format.ts";
-import { isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
-import { canonicalize, isValueOf } from "../model/schema/values.ts";
 import { isBound } from "../model/semantics/declared-bounds.ts";
 import {
   applyAction,
@@ -23,8 +17,14 @@ import {
   formatStep,
   isActionEnabled,
 } from "../model/semantics/step.ts";
-import { PlainSet } from "../model/state/collections.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { callSpec, evaluatePredicate } from "../runner/call-spec.ts";
+import { fitsLargerBounds, isCausedByBound } from "../runner/schema/bounds.ts";
+import { indexInDomain } from "../runner/schema/domain-index.ts";
+import { formatSchema, formatUnknown } from "../runner/schema/format.ts";
+import { isScalar, type Schema, type Untyped } from "../runner/schema/schema.ts";
+import { canonicalize, isValueOf } from "../runner/schema/values.ts";
+import { PlainSet } from "../runner/state/collections.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 /** An action with all of its arguments, which have not been validated yet. */
 export interface NamedAction {

@@ -1,10 +1,10 @@
 // Converts observations and steps of the spec to the JSON and text that a `Divergence` holds.
 
 import type { Arguments, ModelAction } from "../model/definition/model.ts";
-import { formatUnknown, formatValue } from "../model/schema/format.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { argumentsToJson, toJson } from "../model/semantics/json.ts";
 import type { Json } from "../result.ts";
+import { formatUnknown, formatValue } from "../runner/schema/format.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import type { Difference, NamedStep, ObservedFields } from "./divergence.ts";
 import type { ExpectedAction } from "./expected-steps.ts";
 import type { ObservedPart, ObservedValues } from "./observation.ts";

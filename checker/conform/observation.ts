@@ -6,20 +6,20 @@ import { unobserved } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
-import { formatSchema, formatUnknown } from "../model/schema/format.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import { getValueKey } from "../model/state/state-key.ts";
+import { formatSchema, formatUnknown } from "../runner/schema/format.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import {
   getMessageSchema,
   isScalar,
   type NetworkSchema,
   type Schema,
   type SetSchema,
-} from "../model/schema/schema.ts";
-import { matchesSchema } from "../model/schema/type-check.ts";
-import { canonicalize } from "../model/schema/values.ts";
-import { createPlainSet } from "../model/state/collections.ts";
-import { createPlainBag, createPlainChannels, createPlainSent } from "../model/state/networks.ts";
-import { getValueKey } from "../model/state/state-key.ts";
+} from "../runner/schema/schema.ts";
+import { matchesSchema } from "../runner/schema/type-check.ts";
+import { canonicalize } from "../runner/schema/values.ts";
+import { createPlainSet } from "../runner/state/collections.ts";
+import { createPlainBag, createPlainChannels, createPlainSent } from "../runner/state/networks.ts";
 import { matchesPartial, PartialValue } from "./partial-value.ts";
 import { getPositionsByName, type StatePart } from "./state-parts.ts";
 

@@ -1,12 +1,12 @@
 // Values of which only some fields were observed, such as a log entry without its voters.
 
 import { unwrapType } from "../model/audit/id-types.ts";
-import { indexInDomain } from "../model/schema/domain-index.ts";
-import { formatScalar } from "../model/schema/format.ts";
-import { getMessageSchema, isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
-import { normalize } from "../model/schema/values.ts";
 import { toJson } from "../model/semantics/json.ts";
 import type { Json } from "../result.ts";
+import { indexInDomain } from "../runner/schema/domain-index.ts";
+import { formatScalar } from "../runner/schema/format.ts";
+import { getMessageSchema, isScalar, type Schema, type Untyped } from "../runner/schema/schema.ts";
+import { normalize } from "../runner/schema/values.ts";
 
 /**
  * Marks a value in which records may lack fields. Only `IdNames` creates one, after it has rejected

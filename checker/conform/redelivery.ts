@@ -7,8 +7,8 @@ import { equal } from "../../specs/language/equal.ts";
 import { duplicateInPlace } from "../../specs/language/processes/fault.ts";
 import type { InFlightMessages } from "../../specs/language/types/network.ts";
 import { getParameterSchema, type ModelAction } from "../model/definition/model.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 /** The hint that a `duplicates` action of the spec has copied this message earlier in the run. */
 export class Redelivery {

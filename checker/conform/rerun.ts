@@ -3,7 +3,7 @@
 // A design's process cannot crash once it is done. Real code can: it dies after its last write has
 // taken effect, but before it hears so, and its restart runs from the top.
 import type { Arguments, ModelAction } from "../model/definition/model.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
 
 /** The hint that this crash action of a process happens, although the process is done. */
 export class Rerun {

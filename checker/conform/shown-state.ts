@@ -1,8 +1,8 @@
 // Works with states of which only the parts that a view shows are known.
 import type { Model } from "../model/definition/model.ts";
-import type { Untyped } from "../model/schema/schema.ts";
-import { copyContainer } from "../model/semantics/draft.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { copyContainer } from "../runner/in-place/draft.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { listViolatedInvariants } from "./followed-model.ts";
 import type { ObservedPart } from "./observation.ts";
 import type { StatePart } from "./state-parts.ts";

@@ -1,7 +1,7 @@
 // Splits the schema of a state into a tree of parts that can be observed separately.
 
-import { formatScalar } from "../model/schema/format.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
+import { formatScalar } from "../runner/schema/format.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
 import {
   isDense,
   isScalar,
@@ -9,7 +9,7 @@ import {
   type ScalarSchema,
   type Schema,
   type VariantsSchema,
-} from "../model/schema/schema.ts";
+} from "../runner/schema/schema.ts";
 
 /** A node of the tree. A `whole` part is compared as one value; the others have children. */
 export interface StatePart {

@@ -1,11 +1,11 @@
 // Searches for the paths of the spec that make one change of a view (see infer-steps.ts).
 import { getAudit } from "../model/audit/spec-audit.ts";
 import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
-import { isCausedByBound } from "../model/schema/bounds.ts";
-import { indexInDomain } from "../model/schema/domain-index.ts";
-import { isScalar } from "../model/schema/schema.ts";
 import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { isCausedByBound } from "../runner/schema/bounds.ts";
+import { indexInDomain } from "../runner/schema/domain-index.ts";
+import { isScalar } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { MatchingPaths } from "./path-search.ts";
 import type { SpecState, SpecStateCache, SpecStep } from "./spec-state-cache.ts";

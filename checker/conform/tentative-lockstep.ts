@@ -6,7 +6,7 @@
 // was last saved after step 960. The tracker gets the state after step 1,000, finds the timeout, and
 // hands the run back. Only if it finds nothing is an earlier bookmark opened, to retry from there.
 import type { Model } from "../model/definition/model.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { Divergence } from "./divergence.ts";
 import { enlargeState } from "./growth.ts";
 import { Lockstep, type LockstepStep } from "./lockstep.ts";

@@ -6,9 +6,9 @@ import { listImplicitHandlers } from "../../specs/language/connections/breaks.ts
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import { getVariableSchemas } from "../model/schema/variables.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import { getVariableSchemas } from "../runner/schema/variables.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { mayMatchBeyondBounds } from "./beyond-bounds.ts";
 import { getAllFields } from "./coverage-gaps.ts";
 import type { ExpectedAction } from "./expected-steps.ts";

@@ -9,14 +9,14 @@ import {
   getRole,
   SELF,
 } from "../../specs/language/process-metadata.ts";
-import { evaluatePredicate } from "../model/call-spec.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
-import { formatScalar } from "../model/schema/format.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import type { RecordSchema, ScalarSchema, Untyped } from "../model/schema/schema.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import type { ViolationExplanation } from "../result.ts";
+import { evaluatePredicate } from "../runner/call-spec.ts";
+import { formatScalar } from "../runner/schema/format.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import type { RecordSchema, ScalarSchema, Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { explainViolation } from "../trace/explain/explain-violation.ts";
 import { hasFewArguments } from "./argument-limit.ts";
 import type { NamedStep } from "./divergence.ts";

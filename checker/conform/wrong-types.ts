@@ -1,8 +1,8 @@
 // Tells a mistake in an observation, such as a string for a number, from a wrong value of the code.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { unwrapType } from "../model/audit/id-types.ts";
-import { formatSchema, formatUnknown } from "../model/schema/format.ts";
-import { isScalar, type Schema, type Untyped } from "../model/schema/schema.ts";
+import { formatSchema, formatUnknown } from "../runner/schema/format.ts";
+import { isScalar, type Schema, type Untyped } from "../runner/schema/schema.ts";
 import type { ObservedValues } from "./observation.ts";
 import { getMemberSchema } from "./partial-value.ts";
 

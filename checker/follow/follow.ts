@@ -6,7 +6,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import { Follower, toFollowError } from "./follower.ts";
 import { instantiate, type NamedInstance, validateInvariants } from "./instantiate.ts";
 import { findScenarioRun, type ScenarioRun } from "./scenario-run.ts";

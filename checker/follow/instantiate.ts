@@ -7,9 +7,9 @@ import { getFollowedModel } from "../conform/followed-model.ts";
 import { allowGrowth, type Growth, type Measures } from "../conform/growth.ts";
 import type { NamesByDomain } from "../conform/id-names.ts";
 import { listIdDomains } from "../model/audit/id-types.ts";
-import { formatUnknown } from "../model/schema/format.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import { formatUnknown } from "../runner/schema/format.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 type Constants = Readonly<Record<string, Untyped>>;
 type SpecFunction = ((constants: Untyped) => AnySpec) & {

@@ -4,9 +4,9 @@ import { getInitialStates } from "../conform/followed-model.ts";
 import { isNullable } from "../conform/observation.ts";
 import { getPositionsByName, type StatePart } from "../conform/state-parts.ts";
 import type { Model } from "../model/definition/model.ts";
-import type { Untyped } from "../model/schema/schema.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { getValueKey } from "../model/state/state-key.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 export class LeftOutEntries {
   /** The last plain object that was given for each map, by the map's path. */

@@ -2,13 +2,13 @@
 import { duplicateInPlace } from "../../specs/language/processes/fault.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { getParameterSchema } from "../model/definition/model.ts";
-import { findEndpoint } from "../model/schema/endpoints.ts";
-import { formatValue } from "../model/schema/format.ts";
-import type { NetworkSchema, Untyped } from "../model/schema/schema.ts";
-import { canonicalize, isValueOf } from "../model/schema/values.ts";
 import { isActionEnabled } from "../model/semantics/step.ts";
-import { createPlainBag, createPlainChannels, type PlainFlight } from "../model/state/networks.ts";
-import { createPlainRecord, type PlainState } from "../model/state/plain-state.ts";
+import { findEndpoint } from "../runner/schema/endpoints.ts";
+import { formatValue } from "../runner/schema/format.ts";
+import type { NetworkSchema, Untyped } from "../runner/schema/schema.ts";
+import { canonicalize, isValueOf } from "../runner/schema/values.ts";
+import { createPlainBag, createPlainChannels, type PlainFlight } from "../runner/state/networks.ts";
+import { createPlainRecord, type PlainState } from "../runner/state/plain-state.ts";
 
 /** A run may be endless, so only the latest so many different messages are remembered. */
 const MAX_REMEMBERED = 100_000;

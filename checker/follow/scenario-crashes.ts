@@ -14,8 +14,8 @@ import type { IdNames } from "../conform/id-names.ts";
 import type { NamedAction } from "../conform/named-steps.ts";
 import { Rerun } from "../conform/rerun.ts";
 import type { Model } from "../model/definition/model.ts";
-import { isScalar, type Untyped } from "../model/schema/schema.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import { isScalar, type Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { ProcessLife, ScenarioRun } from "./scenario-run.ts";
 
 /** A process of a program, such as `handler[a]`. */

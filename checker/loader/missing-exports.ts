@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Node } from "@babel/types";
-import { memoizeByObject } from "../model/schema/memoize.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
 import { isOptionalExport } from "./optional-exports.ts";
 import { attempt, memoize } from "./project/lookups.ts";
 import { isTypeScript, type ModuleResolver } from "./project/module-resolver.ts";

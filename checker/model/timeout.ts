@@ -1,7 +1,7 @@
 // Lets a report run code of the spec that may never return. Only Node can end such code, and this
 // folder must also run in a browser, so search/watchdog.ts supplies the means.
-import { restoreCopyingLibraries } from "./effects/libraries.ts";
-import { withStateCloning } from "./structured-clone.ts";
+import { restoreCopyingLibraries } from "../runner/effects/libraries.ts";
+import { withStateCloning } from "../runner/structured-clone.ts";
 
 type TimedRunner = <T>(run: () => T, timeoutMs: number, createError: () => Error) => T;
 

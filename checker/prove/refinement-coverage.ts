@@ -7,7 +7,7 @@ import type { Model } from "../model/definition/model.ts";
 import { requireCapacities } from "../model/definition/network-capacities.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../model/semantics/transition-system.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { ProvedRefinement } from "./proof-result.ts";
 
 /** The reference semantics is slow, so only a part of a large instance is searched. */

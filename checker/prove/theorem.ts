@@ -16,7 +16,7 @@
 // end a run, and `listProvedRefinements` looks for the abstract actions that real steps take.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import * as T from "./logic/terms.ts";
 import type { ProvedRefinement, Theorem } from "./proof-result.ts";
 import { measureRefinement } from "./refinement-coverage.ts";

@@ -7,9 +7,9 @@ import { getActionRole } from "../../specs/language/role.ts";
 import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
-import type { Schema, Untyped } from "../model/schema/schema.ts";
 import { describeSkippingCopies, type PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { FairnessSuggestion, IdleRetry, Json, ViolationExplanation } from "../result.ts";
+import type { Schema, Untyped } from "../runner/schema/schema.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {

@@ -15,7 +15,7 @@ import { type ObservedPart, readActualValue } from "../conform/observation.ts";
 import { listDifferences } from "../conform/observation-json.ts";
 import { argumentsToJson, stateToJson, toJson } from "../model/semantics/json.ts";
 import { findFailedCondition } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { describeCondition, explainCondition } from "../trace/explain/failed-guard.ts";
 import { createPlainContext } from "./conformance-text.ts";
 import { formatDifference } from "./divergence-text.ts";

@@ -10,8 +10,8 @@ import {
   listGeneratedVariables,
   listPartsWithInternals,
 } from "../model/definition/part-internals.ts";
-import { asSchema } from "../model/schema/schema.ts";
 import type { Json, Trace } from "../result.ts";
+import { asSchema } from "../runner/schema/schema.ts";
 import type { RecordedState } from "../trace/derived-values.ts";
 import { omitField } from "./omit-field.ts";
 import { getVariableShapes, type Shape, toShape } from "./state-shape.ts";

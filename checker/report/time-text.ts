@@ -4,8 +4,8 @@ import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { isClock } from "../model/definition/fairness.ts";
 import { isRequest } from "../model/definition/roles.ts";
 import { TIME_CAN_PASS } from "../model/definition/time-property.ts";
-import { INSTANT_ADVICE } from "../model/schema/bounds.ts";
 import type { Trace, TraceStep } from "../result.ts";
+import { INSTANT_ADVICE } from "../runner/schema/bounds.ts";
 import { isSameJson } from "./state-shape.ts";
 import { formatCount, formatList } from "./text-layout.ts";
 

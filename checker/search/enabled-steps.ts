@@ -16,13 +16,13 @@ import type {
   ModelAction,
   Parameter,
 } from "../model/definition/model.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { nameBound } from "../model/semantics/fault-bound.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { findFailedCondition, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 /** A step that can be taken, with the state that it leads to. */
 export interface EnabledStep {

@@ -1,9 +1,9 @@
 // The values of the liveness predicates in every state, which an engine records for liveness/.
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { callSpec } from "../model/call-spec.ts";
 import type { LivenessProperty } from "../model/definition/model.ts";
-import { formatUnknown } from "../model/schema/format.ts";
+import { callSpec } from "../runner/call-spec.ts";
+import { formatUnknown } from "../runner/schema/format.ts";
 
 export const LIVENESS_KINDS = [
   "eventually",

@@ -5,9 +5,9 @@
 import { setAuditTimer } from "../model/audit/function-audit.ts";
 import { setCryptoModule } from "../model/audit/outside-world.ts";
 import { endAudit } from "../model/audit/spec-audit.ts";
-import { withStateCloning } from "../model/structured-clone.ts";
 import { setTimedRunner } from "../model/timeout.ts";
 import { cryptoModule, getCpuTimeMs, runWithTimeout } from "../platform/runtime.ts";
+import { withStateCloning } from "../runner/structured-clone.ts";
 
 // Every search imports this file, and the audit has a short timeout of its own.
 setAuditTimer({ getCpuTimeMs, runWithTimeout });

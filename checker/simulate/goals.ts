@@ -3,7 +3,7 @@
 // The predicates of each property are added to the model as witnesses. So the state space memoizes
 // them, caches their values as the marks of each state, and reports their errors like any other.
 import type { LivenessProperty, Model, StateProperty } from "../model/definition/model.ts";
-import { buildState } from "../model/state/build-state.ts";
+import { buildState } from "../runner/state/build-state.ts";
 import {
   evaluateLiveness,
   type LivenessTable,

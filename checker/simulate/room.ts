@@ -6,9 +6,9 @@
 // size may have hidden.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { applyRoom, listNetworksWithRoom } from "../model/definition/network-room.ts";
-import type { Overflow } from "../model/schema/bounds.ts";
-import { needsCapacity } from "../model/schema/validate-schema.ts";
 import type { NetworkRoom } from "../result.ts";
+import type { Overflow } from "../runner/schema/bounds.ts";
+import { needsCapacity } from "../runner/schema/validate-schema.ts";
 import type { SimulateOptions, SimulateResult } from "./simulate-result.ts";
 
 type AnyInstance = Instance<AnySpec>;

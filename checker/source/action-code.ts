@@ -4,7 +4,7 @@ import type { CallExpression, Node, ObjectExpression } from "@babel/types";
 import type { SourceText } from "../loader/source-text.ts";
 import { isFunction, listChildren, listDescendants } from "../loader/syntax/nodes.ts";
 import { parseSource } from "../loader/syntax/parse.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import { isWrittenAs } from "./original-text.ts";
 import { getDeclaredName } from "./outline.ts";
 

@@ -7,8 +7,8 @@ import { getProcessAction } from "../../specs/language/process-metadata.ts";
 import { getHelperCall } from "../../specs/language/property.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import { readModuleSources, type SourceText } from "../loader/source-text.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { basename, relative } from "../platform/files.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import { findHelperCall } from "./helper-calls.ts";
 import { findInAnyText, findOriginalText } from "./original-text.ts";
 import {

@@ -8,7 +8,7 @@ import { removeCounters } from "../loader/captures/function-source.ts";
 import { readModuleSources } from "../loader/source-text.ts";
 import { listDescendants } from "../loader/syntax/nodes.ts";
 import { parseSource } from "../loader/syntax/parse.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import { findActionByCode } from "./action-code.ts";
 import {
   createDefinitionFinder,

@@ -2,7 +2,7 @@
 // compilers, test runners and coverage tools change: types, comments, braces and imported names.
 import type { Node } from "@babel/types";
 import { getDottedName, isMember, listChildren, stripTypes } from "../loader/syntax/nodes.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 
 /** Vitest and CommonJS builds turn an imported `equal` into `(0, import_quorate.equal)`. */
 const IMPORTED_MODULE = /^(__vi\w*_import_\d+__|import_\w+)$/;

@@ -22,12 +22,12 @@ import type { TourDivergence } from "../conform/tours/replay-tours.ts";
 import type { Tour } from "../conform/tours/tours.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { trackAssertion } from "../pending-assertions.ts";
 import { withVersionAdvice } from "../platform/optional-packages.ts";
 import { formatTourDivergence } from "../report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../report/context.ts";
 import { formatAction } from "../report/value-text.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 /** A run of a spec: an initial state, and steps from there, each with the state after it. */
 export interface SpecTrace<D extends AnySpec> extends Tour<D> {

@@ -3,11 +3,9 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { hasInstants } from "../../specs/language/types/instant.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { TIME_CAN_PASS } from "../model/definition/time-property.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { argumentsToJson, stateFromJson } from "../model/semantics/json.ts";
 import {
@@ -17,8 +15,6 @@ import {
   listArguments,
 } from "../model/semantics/step.ts";
 import { createTransitionSystem } from "../model/semantics/transition-system.ts";
-import { buildState } from "../model/state/build-state.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
 import type {
   DisabledAction,
@@ -27,6 +23,10 @@ import type {
   TraceStep,
   ViolationExplanation,
 } from "../result.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import { buildState } from "../runner/state/build-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { buildTrace, type TraceClaim, toTraceStep, toTraceSteps } from "../trace/build-trace.ts";
 import { ReplayMismatch } from "../trace/confirm-trace.ts";
 import { explainRising } from "../trace/explain/explain-rising.ts";

@@ -7,7 +7,7 @@
 // comparison with `now` changes. Where the guard fails, that is a deadline. The comparison that has
 // decided it then keeps its earlier result, which uncovers the next deadline.
 import type { Deadline } from "../../specs/language/part.ts";
-import { tryPredicate } from "../model/call-spec.ts";
+import { tryPredicate } from "../runner/call-spec.ts";
 import {
   currentCall,
   getParts,

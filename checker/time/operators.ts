@@ -1,7 +1,7 @@
 // The operators of a function that rewrite-operators.ts has copied. On ordinary values each does
 // what JavaScript does. On an instant it computes with timed-number.ts, or throws.
 import { isInterned } from "../../specs/language/types/intern.ts";
-import type { Untyped } from "../model/schema/schema.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import {
   describeTimelessPlace,
   findHandler,

@@ -1,6 +1,6 @@
 // Names the parts of a state for the views (timed-values.ts), and says how an effect may edit each.
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import { isScalar, type Untyped } from "../model/schema/schema.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import { isScalar, type Untyped } from "../runner/schema/schema.ts";
 import { getMemberType, isTimed } from "./relative-types.ts";
 
 /** A part of the state. All rows of a list have the same place. */

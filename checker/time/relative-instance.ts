@@ -22,10 +22,10 @@ import {
   type StepProperty,
 } from "../model/definition/model.ts";
 import { buildCanTick } from "../model/definition/time-property.ts";
-import type { Untyped } from "../model/schema/schema.ts";
 import { applyAction, withStepCheck } from "../model/semantics/step.ts";
 import { createTransitionSystem } from "../model/semantics/transition-system.ts";
-import { buildState } from "../model/state/build-state.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
+import { buildState } from "../runner/state/build-state.ts";
 import { invoke } from "./calls.ts";
 import { listGuardDeadlines } from "./guard-deadlines.ts";
 import type { TimeMemory } from "./memory.ts";

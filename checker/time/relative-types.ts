@@ -7,9 +7,9 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { optional, range } from "../../specs/language/types/domain.ts";
 import { hasInstants } from "../../specs/language/types/instant.ts";
 import { isStoredAsArray } from "../../specs/language/types/map-type.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import { getMessageSchema, listChildSchemas, type Untyped } from "../model/schema/schema.ts";
 import { isStandIn } from "../model/state/stand-ins.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import { getMessageSchema, listChildSchemas, type Untyped } from "../runner/schema/schema.ts";
 import { getFieldMemory, NeedError, type TimeMemory } from "./memory.ts";
 
 /** What the range of a relative instant knows about its field. See memory.ts. */

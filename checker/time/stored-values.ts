@@ -14,9 +14,9 @@
 // it was written (written-effects.ts).
 import { COLLECTION_KIND } from "../../specs/language/equal.ts";
 import { isMapMethod, readMapMethod } from "../../specs/language/types/map-methods.ts";
-import { isPartialMap, type Untyped } from "../model/schema/schema.ts";
-import { normalize } from "../model/schema/values.ts";
-import { createPlainSet, PlainSet } from "../model/state/collections.ts";
+import { isPartialMap, type Untyped } from "../runner/schema/schema.ts";
+import { normalize } from "../runner/schema/values.ts";
+import { createPlainSet, PlainSet } from "../runner/state/collections.ts";
 import type { Place } from "./places.ts";
 import { isArrayType } from "./relative-types.ts";
 import {

@@ -4,7 +4,7 @@
 // tell them apart, such as `copies` or their order in a list, needs the order of those instants.
 import { COLLECTION_KIND, equal } from "../../specs/language/equal.ts";
 import { requireBoolean } from "../../specs/language/predicate.ts";
-import { getMessageSchema, type Untyped } from "../model/schema/schema.ts";
+import { getMessageSchema, type Untyped } from "../runner/schema/schema.ts";
 import { hasSameContent } from "./operators.ts";
 import { getMemberType, isTimed, mapInstants } from "./relative-types.ts";
 import { isObject, SOURCE, toTimeless } from "./time-holders.ts";

@@ -9,15 +9,15 @@
 import { equal } from "../../specs/language/equal.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
-import { isCausedByBound } from "../model/schema/bounds.ts";
-import { memoizeByObject } from "../model/schema/memoize.ts";
-import { getMessageSchema, type Untyped } from "../model/schema/schema.ts";
-import type { Variables } from "../model/schema/variables.ts";
 import { DETERMINISM_ADVICE } from "../model/semantics/determinism.ts";
 import { applyAction, formatStep, type StepCheck } from "../model/semantics/step.ts";
-import { buildValue } from "../model/state/build-state.ts";
-import { createPlainRecord, type PlainState } from "../model/state/plain-state.ts";
 import { getValueKey } from "../model/state/state-key.ts";
+import { isCausedByBound } from "../runner/schema/bounds.ts";
+import { memoizeByObject } from "../runner/schema/memoize.ts";
+import { getMessageSchema, type Untyped } from "../runner/schema/schema.ts";
+import type { Variables } from "../runner/schema/variables.ts";
+import { buildValue } from "../runner/state/build-state.ts";
+import { createPlainRecord, type PlainState } from "../runner/state/plain-state.ts";
 import { findNeed } from "./memory.ts";
 import { CLOCK, createRetimer, isTimed, mapInstants, PARITY } from "./relative-types.ts";
 

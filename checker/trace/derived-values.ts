@@ -5,15 +5,15 @@ import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { getDerivedTypes } from "../../specs/language/types/derived.ts";
-import { callSpec } from "../model/call-spec.ts";
 import type { Model } from "../model/definition/model.ts";
 import { addInternals } from "../model/definition/part-internals.ts";
-import { asSchema, type Untyped } from "../model/schema/schema.ts";
-import { buildVariables } from "../model/schema/variables.ts";
 import { stateFromJson, stateToJson, toJson } from "../model/semantics/json.ts";
-import { buildValue } from "../model/state/build-state.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, Trace, TraceStep } from "../result.ts";
+import { callSpec } from "../runner/call-spec.ts";
+import { asSchema, type Untyped } from "../runner/schema/schema.ts";
+import { buildVariables } from "../runner/schema/variables.ts";
+import { buildValue } from "../runner/state/build-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import { withCountersOf } from "./beyond-counters.ts";
 
 /** The fields of a step that describe the state after it. */

@@ -8,22 +8,23 @@
 //     ask(b), which is dropped    answer(a)    moved up, to make room
 //     answer(a)                   ask(b)
 //                                 lose(b)
-import { ignoreSpecErrors, tryPredicate } from "../model/call-spec.ts";
+
 import {
   hasFaultBound,
   type Model,
   type ModelAction,
   type WithinBound,
 } from "../model/definition/model.ts";
-import { getMessageSchema, type NetworkSchema, type Untyped } from "../model/schema/schema.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { toJson } from "../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { formatStep, isActionEnabled, listArguments } from "../model/semantics/step.ts";
-import { recordDroppedSends } from "../model/state/networks.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
+import { ignoreSpecErrors, tryPredicate } from "../runner/call-spec.ts";
+import { getMessageSchema, type NetworkSchema, type Untyped } from "../runner/schema/schema.ts";
+import { recordDroppedSends } from "../runner/state/networks.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { RunStep, SpecRun } from "./reconstruct-run.ts";
 
 /** Steps that were moved up may not commute with the others, and then other orders are tried. */

@@ -3,8 +3,8 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
-import { buildState } from "../model/state/build-state.ts";
 import type { Json, Trace } from "../result.ts";
+import { buildState } from "../runner/state/build-state.ts";
 import type { EnabledStep } from "../search/enabled-steps.ts";
 import { buildTraceHeader } from "./build-trace.ts";
 import { confirmLasso, ReplayMismatch } from "./confirm-trace.ts";

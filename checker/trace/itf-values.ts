@@ -1,15 +1,15 @@
 // Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of
 // the spec. A value of the wrong shape is passed on unchanged, so that reading the JSON reports it.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { formatScalar } from "../model/schema/format.ts";
+import { toJson } from "../model/semantics/json.ts";
+import type { Json } from "../result.ts";
+import { formatScalar } from "../runner/schema/format.ts";
 import {
   isScalar,
   type MapSchema,
   type ScalarSchema,
   type Schema,
-} from "../model/schema/schema.ts";
-import { toJson } from "../model/semantics/json.ts";
-import type { Json } from "../result.ts";
+} from "../runner/schema/schema.ts";
 
 export type ItfObject = { readonly [name: string]: unknown };
 type Fields = Readonly<Record<string, Schema>>;

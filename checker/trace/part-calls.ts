@@ -2,12 +2,12 @@
 import type { Part, PartCall } from "../../specs/language/part.ts";
 import { getProcessAction, getProgramParts } from "../../specs/language/process-metadata.ts";
 import type { AnyType } from "../../specs/language/types/type.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import type { Model, ModelAction } from "../model/definition/model.ts";
-import { asSchema, type Untyped } from "../model/schema/schema.ts";
 import { toJson } from "../model/semantics/json.ts";
 import { applyAction } from "../model/semantics/step.ts";
 import type { Json, TracedCall } from "../result.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import { asSchema, type Untyped } from "../runner/schema/schema.ts";
 import type { RunStep } from "./reconstruct-run.ts";
 
 /** Runs the step's effect again, with a `me` that records the calls. */

@@ -6,8 +6,8 @@ import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import { findInitialState } from "../model/state/find-initial.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import type { Finding } from "../search/search.ts";
 
 /** A step of a run in the reference engine. */

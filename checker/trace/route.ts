@@ -4,8 +4,8 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { stateToJson } from "../model/semantics/json.ts";
-import { buildState } from "../model/state/build-state.ts";
 import type { TraceStep } from "../result.ts";
+import { buildState } from "../runner/state/build-state.ts";
 import type { EnabledStep } from "../search/enabled-steps.ts";
 import { toNamedStep, Walker } from "./walker.ts";
 

@@ -16,10 +16,10 @@ import { DEADLOCK } from "../model/definition/properties.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/property-evaluator.ts";
-import { buildState } from "../model/state/build-state.ts";
 import { listRisingCounters } from "../model/state/counters.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, Trace } from "../result.ts";
+import { buildState } from "../runner/state/build-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 import {
   type DisabledStep,
   type EnabledStep,

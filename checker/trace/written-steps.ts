@@ -3,7 +3,6 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { findPartType } from "../model/audit/shadow-run.ts";
-import { ignoreSpecErrors } from "../model/call-spec.ts";
 import {
   type Arguments,
   addOmittedArguments,
@@ -11,12 +10,13 @@ import {
   type Model,
   type ModelAction,
 } from "../model/definition/model.ts";
-import { extendsType, isScalar, type Schema } from "../model/schema/schema.ts";
 import { argumentsToJson, fromJson, toJson } from "../model/semantics/json.ts";
 import { listArguments } from "../model/semantics/step.ts";
-import { buildValue } from "../model/state/build-state.ts";
-import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, TraceStep } from "../result.ts";
+import { ignoreSpecErrors } from "../runner/call-spec.ts";
+import { extendsType, isScalar, type Schema } from "../runner/schema/schema.ts";
+import { buildValue } from "../runner/state/build-state.ts";
+import type { PlainState } from "../runner/state/plain-state.ts";
 
 export type WrittenStep = Pick<TraceStep, "action" | "args">;
 

@@ -7,7 +7,7 @@ import type { Import } from "./folder-cycles.ts";
 
 /** The language and the core of the checker, which must also run in a browser. */
 const core =
-  "^(specs/language|checker/(model|trace|search/liveness|engines/(reference|compiled)|conform))/";
+  "^(specs/language|checker/(runner|model|trace|search/liveness|engines/(reference|compiled)|conform))/";
 /** The parts of those folders that start threads or read files. */
 const nodeOnly = "^checker/(engines/compiled/threads/workers|conform/logs)/";
 /** Libraries that web pages may load. */

@@ -9,7 +9,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { createCompiledSearch } from "../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";
 import {
   eventually,

@@ -2,8 +2,8 @@
 // property would always pass.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
 import type { Result } from "../../checker/result.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import {
   eventually,
   ids,

@@ -10,7 +10,7 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

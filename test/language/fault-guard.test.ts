@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../checker/index.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import {
   boolean,
   instance,

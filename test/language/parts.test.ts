@@ -11,7 +11,7 @@
 // its next step. Each step gets the shared state and `me`, the process itself.
 import { describe, expect, test } from "vitest";
 import { check, walk } from "../../checker/index.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import { failureDetector } from "../../specs/dissemination/failure-detector.ts";
 import { links } from "../../specs/dissemination/links.ts";
 import { type IsolationLevel, LEVELS } from "../../specs/histories/isolation.ts";

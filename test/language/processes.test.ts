@@ -6,8 +6,8 @@ import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant, resultText, walk } from "../../checker/index.ts";
 import { buildModel } from "../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
 import { buildTraceData, createPageSources } from "../../checker/report/page/trace-data.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import {
   boolean,
   forEach,

@@ -2,7 +2,7 @@
 // are written out, on generated specs.
 import { describe, expect, test } from "vitest";
 import { check, checkMutant, follow, resultText, tours } from "../../checker/index.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   boolean,

@@ -2,7 +2,7 @@
 // time. This test logs random runs of each such spec, with every repeatable step doubled.
 import { expect, test } from "vitest";
 import { followLog } from "../../checker/conform/logs/follow-log.ts";
-import type { Untyped } from "../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../checker/runner/schema/schema.ts";
 import { catalogue } from "../../specs/index.ts";
 import { inBatches, randomRun, toLogEntries } from "../checker/conform/logs/logs.ts";
 import { isLarge, listSeeds, seedCount } from "../large.ts";

@@ -9,8 +9,8 @@ import {
   type ScenarioRun,
   setScenarioFinder,
 } from "../../follow/scenario-run.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
 import { runText } from "../../report/conformance-text.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import type { SourceLocation } from "../result.ts";
 import { Actor } from "../run/actor.ts";
 import type { Coverage } from "../run/coverage.ts";

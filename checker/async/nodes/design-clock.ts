@@ -17,19 +17,19 @@ import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
 import { atTime, type Move } from "../../conform/messages/spec-moves.ts";
 import { ShownInvariants } from "../../conform/shown-state.ts";
 import type { StatePart } from "../../conform/state-parts.ts";
-import { tryPredicate } from "../../model/call-spec.ts";
 import {
   getParameterSchema,
   type Model,
   type ModelAction,
   type Parameter,
 } from "../../model/definition/model.ts";
-import { runWithoutLimits } from "../../model/schema/bounds.ts";
-import type { NetworkSchema, Schema, Untyped } from "../../model/schema/schema.ts";
 import { listArguments } from "../../model/semantics/step.ts";
-import { buildState } from "../../model/state/build-state.ts";
-import { createPlainBag, createPlainChannels } from "../../model/state/networks.ts";
-import { createPlainRecord, type PlainState } from "../../model/state/plain-state.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { NetworkSchema, Schema, Untyped } from "../../runner/schema/schema.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import { createPlainBag, createPlainChannels } from "../../runner/state/networks.ts";
+import { createPlainRecord, type PlainState } from "../../runner/state/plain-state.ts";
 import { createRelativeState, toInitial } from "../../time/relative-types.ts";
 import { formatTime } from "../run/format-time.ts";
 import type { Simulation } from "../run/simulation.ts";

@@ -18,7 +18,7 @@ import type { MessageFollower } from "../../conform/messages/message-follower.ts
 import type { NodeStep } from "../../conform/messages/node-step.ts";
 import type { SpecMessage } from "../../conform/messages/spec-messages.ts";
 import type { Move, SpecMoves } from "../../conform/messages/spec-moves.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Design } from "./design.ts";
 import type { MessageLog } from "./message-log.ts";
 import { type Freshness, RepeatedMessages } from "./repeated-messages.ts";

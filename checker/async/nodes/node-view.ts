@@ -8,7 +8,7 @@ import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts
 import { type ObservedPart, observePart } from "../../conform/observation.ts";
 import type { StatePart } from "../../conform/state-parts.ts";
 import { getStateParts } from "../../conform/tracker.ts";
-import type { MapSchema, Untyped } from "../../model/schema/schema.ts";
+import type { MapSchema, Untyped } from "../../runner/schema/schema.ts";
 import { describeValue } from "../run/describe-value.ts";
 import { callUserCode, createUnknownNodeError, type Design } from "./design.ts";
 

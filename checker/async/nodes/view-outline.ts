@@ -1,7 +1,7 @@
 // Reduces a node's view to what tells its situations apart. See trials.ts.
 
 import type { ObservedPart } from "../../conform/observation.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 
 /** Larger collections count as the same. */
 const MAX_SIZE = 3;

@@ -2,8 +2,8 @@
 import { AT, getRole } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { isBookkeeping } from "../../model/definition/part-internals.ts";
-import type { Schema } from "../../model/schema/schema.ts";
 import type { GrowthFactor } from "../../result.ts";
+import type { Schema } from "../../runner/schema/schema.ts";
 import type { ProjectionCounter, StatePart } from "../../search/search.ts";
 
 const MAX_FACTORS = 6;

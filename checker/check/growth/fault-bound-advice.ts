@@ -2,14 +2,14 @@
 // the term would end every recovery, and a narrower type would only take away the values that it needs.
 
 import { selectBounded } from "../../engines/real/terms.ts";
-import { tryPredicate } from "../../model/call-spec.ts";
 import { hasFaultBound, type Model } from "../../model/definition/model.ts";
 import { editLeaf } from "../../model/semantics/edit-leaf.ts";
-import { buildState } from "../../model/state/build-state.ts";
 import { listCounterTypes } from "../../model/state/counters.ts";
 import { listLeaves } from "../../model/state/leaves.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { type SampledRuns, tryProbe } from "./probes.ts";
 
 /** A bound that allows more values than this is described without its value. */

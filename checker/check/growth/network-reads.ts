@@ -3,9 +3,9 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { replaceNetworks } from "../../engines/merged/hidden-state.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import { listNetworks } from "../../model/definition/networks.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { applyOrCut } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { type SampledRuns, tryProbe } from "./probes.ts";
 
 const MERGED_METHODS: readonly PropertyKey[] = ["add", "send", "has", "consume", "reply", "clear"];

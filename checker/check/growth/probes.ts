@@ -1,16 +1,16 @@
 // Samples the states of a search, and runs the spec's code on them, so that advice is tried before
 // it is given.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { evaluatePredicate } from "../../model/call-spec.ts";
 import type { Arguments, Model } from "../../model/definition/model.ts";
 import {
   createTransitionSystem,
   type Transition,
 } from "../../model/semantics/transition-system.ts";
-import { buildState } from "../../model/state/build-state.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
 import { createRandom } from "../../platform/random.ts";
+import { evaluatePredicate } from "../../runner/call-spec.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Search } from "../../search/search.ts";
 
 const SAMPLED_STATES = 200;

@@ -1,11 +1,11 @@
 // Suggests smaller types for the parts of the state that multiply it most.
 import { hasFaultBound, type Model } from "../../model/definition/model.ts";
-import { listChildSchemas, type Schema, type Untyped } from "../../model/schema/schema.ts";
-import type { Variables } from "../../model/schema/variables.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { GrowthFactor } from "../../result.ts";
+import { listChildSchemas, type Schema, type Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { MIN_FACTOR_TO_CHANGE_MODEL } from "./factors.ts";
 import type { SampledRuns } from "./probes.ts";
 import { mayAffectSteps } from "./step-dependence.ts";

@@ -4,11 +4,11 @@
 // state, other steps are enabled or other messages are sent, while nothing changes with the count.
 
 import type { Model } from "../../model/definition/model.ts";
-import type { ScalarSchema } from "../../model/schema/schema.ts";
 import { editLeaf } from "../../model/semantics/edit-leaf.ts";
 import type { StateLeaf } from "../../model/state/leaves.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listStepsWithinBounds, type SampledRuns, tryProbe } from "./probes.ts";
 
 const MAX_COMPARISONS = 32;

@@ -1,7 +1,7 @@
 // Models how the functions of JavaScript and of the spec language use their arguments.
 import type { Node } from "@babel/types";
 import { getDottedName } from "../../loader/syntax/nodes.ts";
-import { isPartialMap, type MapSchema, type ScalarSchema } from "../../model/schema/schema.ts";
+import { isPartialMap, type MapSchema, type ScalarSchema } from "../../runner/schema/schema.ts";
 import type { Comparison, Observations, Operand } from "./observations.ts";
 import type { Scope } from "./scope.ts";
 import {

@@ -1,7 +1,7 @@
 // Finds the `eventually` properties that hold before any step is taken.
 import type { Model } from "../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
-import { buildState } from "../../model/state/build-state.ts";
+import { buildState } from "../../runner/state/build-state.ts";
 import { evaluateLiveness } from "../../search/liveness-table.ts";
 import { createDefinitionFinder } from "../../source/definitions.ts";
 import { findInstanceModule, locateSpec } from "../../source/spec-location.ts";

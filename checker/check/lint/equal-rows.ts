@@ -8,15 +8,15 @@ import { unwrapType } from "../../model/audit/id-types.ts";
 import { findPartType } from "../../model/audit/shadow-run.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
+import { realClock } from "../../platform/runtime.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import {
   getDeclaredType,
   getMessageSchema,
   listChildSchemas,
   type Schema,
   type Untyped,
-} from "../../model/schema/schema.ts";
-import { realClock } from "../../platform/runtime.ts";
+} from "../../runner/schema/schema.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
 import { runWithWatchdog } from "../../search/watchdog.ts";
 import { createSearchNow } from "../engine.ts";

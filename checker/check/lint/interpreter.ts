@@ -16,7 +16,7 @@ import {
   listPatternNames,
   stripTypes,
 } from "../../loader/syntax/nodes.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import { getDeclaredName } from "../../source/outline.ts";
 import { type CallSite, callFunction, callMethod, markAsStored } from "./built-ins.ts";
 import { DEFAULT_EXPORT, Modules } from "./modules.ts";

@@ -5,7 +5,7 @@ import type { AnySpec } from "../../../specs/language/index.ts";
 import { isDeclaredPartial } from "../../../specs/language/types/map-type.ts";
 import { contains, quote } from "../../loader/syntax/nodes.ts";
 import { listKeyListings } from "../../model/audit/key-listings.ts";
-import { listChildSchemas, type Schema } from "../../model/schema/schema.ts";
+import { listChildSchemas, type Schema } from "../../runner/schema/schema.ts";
 import { findThrowLocation, isCalledFromQuorate } from "../../source/error-location.ts";
 import type { Mistake, Observations } from "./observations.ts";
 import { hasType, isNullable, listOptions, type Value } from "./values.ts";

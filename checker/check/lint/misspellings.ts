@@ -6,7 +6,7 @@ import type { CallExpression, Node } from "@babel/types";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { contains, listChildren, quote } from "../../loader/syntax/nodes.ts";
 import { unwrapType } from "../../model/audit/id-types.ts";
-import { isScalar, type ScalarSchema } from "../../model/schema/schema.ts";
+import { isScalar, type ScalarSchema } from "../../runner/schema/schema.ts";
 import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
 import { findAlwaysWrong } from "./comparisons.ts";
 import type { Mistake, Observations } from "./observations.ts";

@@ -13,8 +13,8 @@ import {
 } from "../../loader/syntax/nodes.ts";
 import { parseSource } from "../../loader/syntax/parse.ts";
 import { type BroadClear, getBroadClears } from "../../model/audit/clear-patterns.ts";
-import { findSharedQueue } from "../../model/schema/endpoints.ts";
-import { isScalar, type NetworkSchema, type Schema } from "../../model/schema/schema.ts";
+import { findSharedQueue } from "../../runner/schema/endpoints.ts";
+import { isScalar, type NetworkSchema, type Schema } from "../../runner/schema/schema.ts";
 import { findThrowLocation, findUserFrame } from "../../source/error-location.ts";
 import { getCalleeName, getDeclaredName } from "../../source/outline.ts";
 import type { LocatedMistake, Mistake } from "./observations.ts";

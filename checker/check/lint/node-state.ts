@@ -6,15 +6,15 @@
 // to its key only if that node, and no other, changes some part of it.
 import { equal } from "../../../specs/language/equal.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { formatScalar } from "../../model/schema/format.ts";
+import { formatScalar } from "../../runner/schema/format.ts";
 import {
   isScalar,
   type NetworkSchema,
   type ScalarSchema,
   type Schema,
   type Untyped,
-} from "../../model/schema/schema.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+} from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { SampledStep } from "./sampled-steps.ts";
 
 /** A part of the state that is neither a record nor a map, outside the ghost variables. */

@@ -1,6 +1,6 @@
 // The interpreter's observations in steps and properties. A helper is seen once for each call.
 import type { Function as FunctionNode, Node } from "@babel/types";
-import type { Schema } from "../../model/schema/schema.ts";
+import type { Schema } from "../../runner/schema/schema.ts";
 import type { Scope } from "./scope.ts";
 import type { Value } from "./values.ts";
 

@@ -7,13 +7,13 @@
 // the other nodes as they are in other states. It is a mistake if the step then does something else.
 import { equal } from "../../../specs/language/equal.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { getRelativeTime, type Model, type ModelAction } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { applyAction, isActionEnabled } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { locateAction } from "../../source/action-location.ts";
 import { recordStateReads } from "../../trace/explain/state-reads.ts";
 import { type Field, Nodes, readField } from "./node-state.ts";

@@ -2,13 +2,14 @@
 //
 // A random run seldom gets to the last message of a long exchange. So this keeps every step that
 // it has seen enabled, and the actions take turns. A small model is explored completely.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { hasFewChoices } from "../../model/semantics/running-check.ts";
 import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import { buildState } from "../../model/state/build-state.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 const MAX_STEPS = 600;
 const MAX_INITIAL_STATES = 8;

@@ -1,8 +1,8 @@
 // Finds the conditions that take 0 for "there is none".
 import { quote } from "../../loader/syntax/nodes.ts";
 import { unwrapType } from "../../model/audit/id-types.ts";
-import { indexInDomain } from "../../model/schema/domain-index.ts";
-import { isScalar, type Schema } from "../../model/schema/schema.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
+import { isScalar, type Schema } from "../../runner/schema/schema.ts";
 import type { Mistake, Observations, TruthTest } from "./observations.ts";
 import { hasType, isNullable, type TypedValue } from "./values.ts";
 

@@ -1,8 +1,8 @@
 // Abstract values, which describe the result of an expression without running it.
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { unwrapType } from "../../model/audit/id-types.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
-import { getMessageSchema, type ScalarSchema, type Schema } from "../../model/schema/schema.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import { getMessageSchema, type ScalarSchema, type Schema } from "../../runner/schema/schema.ts";
 
 export type Value =
   | { readonly kind: "unknown" }

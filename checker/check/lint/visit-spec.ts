@@ -2,7 +2,7 @@
 // the spec that the literal has built.
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { AT, findStepAction, getRole, SELF } from "../../../specs/language/process-metadata.ts";
-import { getMessageSchema, type Untyped } from "../../model/schema/schema.ts";
+import { getMessageSchema, type Untyped } from "../../runner/schema/schema.ts";
 import type { Interpreter } from "./interpreter.ts";
 import {
   createEnumeration,

@@ -3,7 +3,7 @@
 // etcd-trace.ts parses the events and finds the size of the cluster. etcd-mapping.ts turns each
 // event into actions of the spec, and compares what it logs with the spec's state.
 import { type AnySpec, type Instance, ids, instance } from "../../../specs/language/index.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { watchConformance } from "../watch.ts";
 import { BOOTSTRAP_TERM, EtcdMapping, type SpecServer, type Translation } from "./etcd-mapping.ts";
 import {

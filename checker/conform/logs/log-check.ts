@@ -2,7 +2,7 @@
 // and the result. With `splitBy`, one log holds many runs of the spec.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { stateToJson } from "../../model/semantics/json.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { type Coverage, DEFAULT_SAMPLES, MatchTally, measureCoverage } from "../coverage.ts";
 import type { Divergence } from "../divergence.ts";
 import { findBrokenState } from "../followed-model.ts";

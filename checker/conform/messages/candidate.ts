@@ -1,5 +1,5 @@
 // A candidate is one way in which the spec may have followed a run so far.
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { SpecMessage } from "./spec-messages.ts";
 import type { Move } from "./spec-moves.ts";
 

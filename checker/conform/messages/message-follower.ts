@@ -15,7 +15,7 @@
 // step-matcher.ts finds the moves of one step, and spec-moves.ts runs them. spec-messages.ts converts
 // the messages, view-goal.ts compares the view, and run-invariants.ts checks the invariants.
 // omissions.ts finds what a stalled run has left undone.
-import type { PlainNetwork } from "../../model/state/networks.ts";
+import type { PlainNetwork } from "../../runner/state/networks.ts";
 import { getInitialStates } from "../followed-model.ts";
 import { matchesObservation, type ObservedValues } from "../observation.ts";
 import { type Candidate, EMPTY_MAILBOX } from "./candidate.ts";

@@ -10,9 +10,9 @@
 // The follower has chosen one of the design's ways through the run, and another may have the code's
 // order. So the code is blamed only if the design cannot send the two messages the other way round.
 
-import { findEndpoint } from "../../model/schema/endpoints.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { findEndpoint } from "../../runner/schema/endpoints.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { includesMessage, listAncestry } from "./candidate.ts";
 import type { FollowedStep, MessageFollower } from "./message-follower.ts";
 import type { SpecMessage } from "./spec-messages.ts";

@@ -4,7 +4,7 @@
 // which the view hides can only be evaluated on the values that the spec has computed. The spec must
 // keep it, but it says nothing about the code, so it counts as not checked.
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { ShownInvariants } from "../shown-state.ts";
 import type { StatePart } from "../state-parts.ts";
 

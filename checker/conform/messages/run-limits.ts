@@ -1,6 +1,6 @@
 // Says where a run of the code goes beyond what its design was checked with.
 import type { Model, ModelAction } from "../../model/definition/model.ts";
-import { fitsLargerBounds, isCausedByBound } from "../../model/schema/bounds.ts";
+import { fitsLargerBounds, isCausedByBound } from "../../runner/schema/bounds.ts";
 import type { Mismatch } from "./message-follower.ts";
 import type { SpecMoves } from "./spec-moves.ts";
 

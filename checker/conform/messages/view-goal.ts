@@ -2,8 +2,9 @@
 //
 // The state before the step agrees with the view before it. So only the fields that the code or the
 // spec has changed since then need to be compared, however large the state is.
-import type { PlainState } from "../../model/state/plain-state.ts";
+
 import { getValueKey } from "../../model/state/state-key.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import {
   listMismatches,
   type ObservedPart,

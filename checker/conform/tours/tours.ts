@@ -12,7 +12,7 @@ import { buildModel } from "../../model/definition/build-model.ts";
 import type { Arguments } from "../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 import { giveRoomForSteps } from "../../trace/trace-room.ts";
 

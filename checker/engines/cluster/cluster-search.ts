@@ -2,9 +2,9 @@
 // the successors of the frontier, and merge jobs remove duplicates and states that are known.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { findOverflow } from "../../model/schema/bounds.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CheckOptions } from "../../result.ts";
+import { findOverflow } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchCoverage, SearchSummary } from "../../search/search.ts";
 import { explainError } from "../compiled/search/failure.ts";

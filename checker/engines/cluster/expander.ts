@@ -2,9 +2,9 @@
 // states, but keeps the memoized actions.
 
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { AsymmetryError } from "../../model/symmetry/symmetry-check.ts";
 import { realClock } from "../../platform/runtime.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
 import { DEFAULT_TUNING, type Tuning } from "../compiled/kernel/tuning.ts";

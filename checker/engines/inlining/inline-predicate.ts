@@ -1,7 +1,7 @@
 // Compiles an invariant, a bound or a step property.
 
 import type { SpecFunction } from "../../loader/captures/closures.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import type { InlinedPredicate } from "../compiled/memo/inliner.ts";
 import type { Refusal } from "../compiled/memo/translator.ts";
 import { UNCATCHABLE } from "../compiled/state/encoding/errors.ts";

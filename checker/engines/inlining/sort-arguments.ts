@@ -1,7 +1,7 @@
 // Puts the values that the `from` function of a parameter offers into the order of its domain.
 
-import { getDomainValue, indexInDomain } from "../../model/schema/domain-index.ts";
-import type { ScalarSchema } from "../../model/schema/schema.ts";
+import { getDomainValue, indexInDomain } from "../../runner/schema/domain-index.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
 import { bail } from "./runtime/bail.ts";
 import { toOriginal, toTwin } from "./runtime/twins.ts";
 

@@ -7,7 +7,7 @@
 
 import { listDescendants, type Node } from "../../loader/syntax/nodes.ts";
 import type { Parameter } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import type { Lambda } from "./emit/values.ts";
 
 export interface Operand {

@@ -5,10 +5,10 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import { listNetworks } from "../../model/definition/networks.ts";
-import { memoizeByObject } from "../../model/schema/memoize.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { endsWaitBeyondBounds } from "../../model/semantics/clocks.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 export const surelyEndsWait = (model: Model, state: PlainState): boolean =>
   endsWaitBeyondBounds(forbidNetworks(model), [state]);

@@ -4,7 +4,7 @@
 // is sure while the client waits, but one of them is. So a state has several *least sets*, here {Get} and
 // {Value}, and each real state has all messages of at least one of them.
 import type { Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import type { MergedGraph } from "./merged-graph.ts";
 import type { MergedSteps } from "./merged-steps.ts";
 import { isCleared, type NetworkEdits } from "./network-edits.ts";

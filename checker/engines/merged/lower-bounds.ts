@@ -4,8 +4,8 @@
 // there are a hundred times fewer. So a bug that needs no later fault shows much sooner. And if the check is stopped,
 // it can say that the property holds through term 2, although term 3 was not finished.
 import { FAULT_BOUND, type Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { LowerBound } from "../../result.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { distinctNames } from "../../search/liveness/cases.ts";
 import type { Finding } from "../../search/search.ts";
 import { CalmGraph, createCalmSteps } from "../real/calm-graph.ts";

@@ -3,7 +3,7 @@
 // `(s) => !s.network.has(PING)` may be false in any merged state. But in a loop from which `Ping` is
 // absent, it surely holds. So each such predicate has a memo for each set of possible messages.
 import type { Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { type LivenessTable, validateObligation } from "../../search/liveness-table.ts";
 import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
 import { listMembers, type MessageBits } from "../real/bit-sets.ts";

@@ -7,7 +7,7 @@
 // Geffner, 2012). It changes only the order of the search, so a collision of hashes does no harm.
 import { mix } from "../../model/audit/novelty.ts";
 import type { NetworkVariable } from "../../model/definition/networks.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { getAccessors } from "../compiled/state/accessors/accessors.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
 import { currentStore } from "../compiled/state/encoding/words.ts";

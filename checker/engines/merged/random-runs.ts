@@ -1,8 +1,8 @@
 // Tests a complete merged graph on random real runs: it must cover each of their states. The runs are
 // the same every time. They also reach most witnesses and premises, and meet an overflow that is common.
 
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { createRandom } from "../../platform/random.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import type { MergedGraph } from "./merged-graph.ts";

@@ -2,7 +2,7 @@
 // or that a goal throws an error.
 import { getAudit } from "../../model/audit/spec-audit.ts";
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";

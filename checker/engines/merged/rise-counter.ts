@@ -6,8 +6,8 @@
 
 import type { Model } from "../../model/definition/model.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { listSizeFields } from "../../model/state/size-fields.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { StateTable } from "../real/state-table.ts";
 import { identifyProcess, type Raiser, RiseLog, selectBounded } from "../real/terms.ts";

@@ -3,8 +3,8 @@
 // From then on no deadline passes. That could be what ends a duel, or keeps a lease that is never renewed. A worker
 // that counts its chunks looks the same, so recovery-limits.ts decides what it means.
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { listGuardReads } from "../../trace/explain/failed-guard.ts";
 import { isRealLimit } from "../real/real-limits.ts";

@@ -3,11 +3,11 @@
 // Such a state has no way to finish from an empty network. So a real run to it, which then loses all that
 // it can, is likely to be stuck. The reference semantics decides whether it is.
 import type { Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { isStuckWithAnyRoom } from "../../model/semantics/open-runs.ts";
 import { type Goal, isStuck } from "../../model/semantics/reachability.ts";
 import { VainTries } from "../../model/semantics/vain-tries.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { RealSteps } from "../real/real-steps.ts";
 import { type Guides, HASTY_WEIGHT } from "./guided-search.ts";

@@ -9,13 +9,13 @@
 // - Requests and timeouts go on after the recovery, unless its `scope` leaves them out.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { evaluatePredicate } from "../../model/call-spec.ts";
 import { keepProperties } from "../../model/definition/keep-properties.ts";
 import { type Arguments, FAULT_BOUND, type Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { liftFaultBound } from "../../model/semantics/fault-bound.ts";
 import { formatStep } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { evaluatePredicate } from "../../runner/call-spec.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";

@@ -8,8 +8,8 @@
 // This chooses the advice for a limit that has been found. No verdict depends on it.
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph } from "./calm-graph.ts";
 import { RetryWalks } from "./retry-walks.ts";

@@ -3,7 +3,7 @@ import { keepProperties } from "../../model/definition/keep-properties.ts";
 import { type Arguments, FAULT_BOUND, type Model } from "../../model/definition/model.ts";
 import { applyOrCut, CutStep, findBound } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import { RealSteps } from "./real-steps.ts";
 import { StateTable } from "./state-table.ts";

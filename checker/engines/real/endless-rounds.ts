@@ -6,13 +6,14 @@
 //     load(1), write, swap fails  |  load(2), write, swap fails  |  load(3), write is cut off
 //
 // In the graph of round-graph.ts, these rounds are one loop. It counts only if a real run can then repeat it many times.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Model } from "../../model/definition/model.ts";
-import { runWithoutLimits } from "../../model/schema/bounds.ts";
-import type { ScalarSchema } from "../../model/schema/schema.ts";
 import { getCounterBound } from "../../model/state/counters.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { identifyCase } from "../../search/liveness/cases.ts";
 import { buildFairCycle, StemSearch } from "../../search/liveness/lasso.ts";
 import type { Finding } from "../../search/search.ts";

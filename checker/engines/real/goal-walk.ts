@@ -2,7 +2,7 @@
 //
 // A *node* is twice a state, plus one if the goal is owed. So a state may have two nodes, because the
 // premise of `leadsTo` may have passed in one run to it, and not in another.
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { createFairGraph, type FairGraph } from "../../search/liveness/fair-graph.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import { CUT, GraphBuilder } from "../../search/state-graph.ts";

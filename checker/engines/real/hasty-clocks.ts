@@ -6,12 +6,13 @@
 // must let every timeout come at any time, and then prove much less. A guard that only keeps a
 // heartbeat on time has neither, so this file looks for them in the real states within the bounds.
 // It also finds the steps that a retry may start over, on whose fairness no proof may rest.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import { hasBoundedDelays, isGuardedClock } from "../../model/definition/clock-guards.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { findBound } from "../../model/semantics/overflow.ts";
 import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { findSlack, listRestarts } from "../../search/liveness/bounded-delays.ts";
 import { findFairComponents } from "../../search/liveness/fair-components.ts";
 import { EnabledConstraints } from "../../search/liveness/fairness.ts";

@@ -11,14 +11,14 @@
 // A message that a full network drops is lost too, but looks like an artefact. So it is lost by a step of its
 // own where that is possible (explicit-losses.ts), and that loss is then left out if the bug does not need it.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import { keepProperties } from "../../model/definition/keep-properties.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { formatStep, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Finding } from "../../search/search.ts";
 import { endsAsClaimed, violatesLiveness } from "../../trace/confirm-trace.ts";
 import { findLivenessCase } from "../../trace/explain/explain-violation.ts";

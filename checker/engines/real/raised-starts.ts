@@ -2,8 +2,9 @@
 //
 // If a spec allows three crashes, and only a crash causes an election, no real run gets beyond term 4. That limits the
 // faults, and not the retries. A run that starts in term 2 gets to term 6, unless a guard on the term stops it.
-import type { Schema, Untyped } from "../../model/schema/schema.ts";
+
 import type { NumberField } from "../../model/state/numbers.ts";
+import type { Schema, Untyped } from "../../runner/schema/schema.ts";
 import type { CalmGraph } from "./calm-graph.ts";
 
 /** Up to five nodes may take turns by a number, as in `view % nodes`, so one of these keeps the first turn. */

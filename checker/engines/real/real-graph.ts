@@ -1,14 +1,14 @@
 // The real states of a model within and beyond its bounds, explored on demand.
 
-import { evaluatePredicate } from "../../model/call-spec.ts";
 import { keepProperties } from "../../model/definition/keep-properties.ts";
 import type { Arguments, Model } from "../../model/definition/model.ts";
 import { EngineDifference } from "../../model/semantics/engine-difference.ts";
 import { liftStateBounds } from "../../model/semantics/fault-bound.ts";
 import { applyOrCut, CutStep, findBound } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { evaluatePredicate } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import { CUT } from "../../search/state-graph.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";

@@ -4,8 +4,8 @@
 // one of the whole spec (search/liveness/check-explored.ts). The region grows by the states with the
 // fewest messages first, because a loop rarely needs many at a time.
 import type { Arguments, Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import type { GraphSource, StepLabeler } from "../../search/search.ts";
 import { CUT, GraphBuilder } from "../../search/state-graph.ts";

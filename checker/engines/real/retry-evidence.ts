@@ -19,10 +19,11 @@
 //
 // Walks that miss such a run can only cost a proof. This is a safeguard, and no part of the theorem, which is about
 // the spec as it is written.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { GuardCondition } from "../../model/definition/model.ts";
 import { isActionEnabled } from "../../model/semantics/step.ts";
 import { listNumberFields, type NumberField } from "../../model/state/numbers.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
 import { describeCondition, listGuardReads } from "../../trace/explain/failed-guard.ts";
 import { type CalmGraph, listPositions, type Position } from "./calm-graph.ts";
 import { RetryWalks, type WalkAim } from "./retry-walks.ts";

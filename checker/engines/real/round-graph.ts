@@ -4,16 +4,17 @@
 // Only the order of those numbers counts, and whether they are neighbours. With a gap of 2, the values 0, 1, 7
 // and 8 become 0, 1, 3 and 4. So a round that raises a version is a loop here, even if some copy stays behind.
 // Such a loop may not be real, so endless-rounds.ts tries it on real states.
-import { ignoreSpecErrors, tryPredicate } from "../../model/call-spec.ts";
+
 import type { Arguments, LivenessProperty, Model } from "../../model/definition/model.ts";
-import { runWithoutLimits } from "../../model/schema/bounds.ts";
-import type { ScalarSchema, Untyped } from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import { permuteState } from "../../model/semantics/permute.ts";
 import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import { listNumberFields } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { ignoreSpecErrors, tryPredicate } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { ScalarSchema, Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { createFairGraph, type FairGraph } from "../../search/liveness/fair-graph.ts";
 import { CUT, GraphBuilder } from "../../search/state-graph.ts";
 import { type StepKind, StepKinds } from "./step-kinds.ts";

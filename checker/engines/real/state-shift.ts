@@ -19,12 +19,13 @@
 //     after one more lap       5         4
 //
 // Those laps end because one number has caught up with another, which is no limit.
-import { extendsType, type Schema, type Untyped } from "../../model/schema/schema.ts";
-import type { Variables } from "../../model/schema/variables.ts";
+
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
+import { extendsType, type Schema, type Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 /** One number of the state, such as `ballot[p]`, or the length of one list. */
 interface Counter {

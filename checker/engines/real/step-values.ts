@@ -1,11 +1,12 @@
 // Reads what the walks of retry-walks.ts must know about states and steps. They come back to the same ones again
 // and again, so the answers are kept.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
-import { runWithoutLimits } from "../../model/schema/bounds.ts";
+
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
 import { identifyProcess } from "./terms.ts";

@@ -6,10 +6,10 @@
 //
 // That run has three tries, although no recovery gets more than two. So the tries before `win` must be forgotten.
 import type { Model } from "../../model/definition/model.ts";
-import { extendsType, type Schema } from "../../model/schema/schema.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import { listOwnNumbers, type NumberField } from "../../model/state/numbers.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
+import { extendsType, type Schema } from "../../runner/schema/schema.ts";
 import { CUT } from "../../search/state-graph.ts";
 import type { CalmGraph, CalmStep } from "./calm-graph.ts";
 import { isRealLimit } from "./real-limits.ts";

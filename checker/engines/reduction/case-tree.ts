@@ -1,8 +1,8 @@
 // The complete behavior of a transition or predicate, as a decision tree. The function is run on
 // every combination of known values of the cells that it reads. Each combination is one case.
 
-import type { Schema } from "../../model/schema/schema.ts";
 import { realClock } from "../../platform/runtime.ts";
+import type { Schema } from "../../runner/schema/schema.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";

@@ -3,7 +3,7 @@
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import { indexInDomain } from "../../model/schema/domain-index.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
 import type { ActionInstance } from "../compiled/memo/action-instances.ts";
 import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
 import { applyOperations, toLeafOperation } from "../compiled/memo/leaf-operations.ts";

@@ -2,7 +2,7 @@
 // examine every step of a run, so only an invisible step may be moved ahead of others.
 
 import type { Model, Refinement, StepProperty } from "../../model/definition/model.ts";
-import { buildVariables } from "../../model/schema/variables.ts";
+import { buildVariables } from "../../runner/schema/variables.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import type { CaseTree } from "./case-tree.ts";

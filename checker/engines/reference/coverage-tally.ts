@@ -1,12 +1,12 @@
 // Tracks what the reference search exercised, for the part of a result that tells how much a
 // passing check really covered.
 import type { GuardCondition, Model, ModelAction } from "../../model/definition/model.ts";
-import { formatScalar } from "../../model/schema/format.ts";
-import type { ScalarSchema } from "../../model/schema/schema.ts";
 import type { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { isEnumeration, listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
+import { formatScalar } from "../../runner/schema/format.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { SearchCoverage } from "../../search/search.ts";
 
 /** Collects coverage from every guard that is evaluated and every state that is stored. */

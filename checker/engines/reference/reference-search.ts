@@ -43,13 +43,13 @@ import {
   type ViolatedProperty,
 } from "../../model/semantics/property-evaluator.ts";
 import { findFailedCondition, listArguments } from "../../model/semantics/step.ts";
-import { buildState } from "../../model/state/build-state.ts";
 import { listLossyNetworks } from "../../model/state/leaves.ts";
-import { recordLosses } from "../../model/state/networks.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
 import { realClock } from "../../platform/runtime.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import { recordLosses } from "../../runner/state/networks.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import type {
   Finding,

@@ -1,8 +1,8 @@
 // Audits the spec (model/audit/) in reachable states that take the paths which learning has sampled.
 import { getAudit } from "../../model/audit/spec-audit.ts";
-import { tryPredicate } from "../../model/call-spec.ts";
 import { applyAction, isActionEnabled } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { type Diagram, NONE, type NodeTable } from "./diagrams/node-table.ts";
 import { pickState, type StateBits } from "./diagrams/traversal.ts";
 import { runTask, type Work } from "./job.ts";

@@ -1,6 +1,6 @@
 // A breadth-first search over sets of states. It is far slower than saturation on a large state
 // space, but it finds a shallow violation early, and its levels give shortest traces.
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Finding } from "../../search/search.ts";
 import { explainFault } from "./cross-check.ts";
 import { type Diagram, NONE } from "./diagrams/node-table.ts";

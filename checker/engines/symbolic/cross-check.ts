@@ -5,7 +5,6 @@
 // difference is an error.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { tryPredicate } from "../../model/call-spec.ts";
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import { isWaitingForClock } from "../../model/semantics/clocks.ts";
@@ -15,7 +14,8 @@ import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { isProgress } from "../../model/semantics/progress.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { type AttemptedStep, GhostCheck } from "../compiled/cross-check/ghost-check.ts";
 import { type Diagram, NONE } from "./diagrams/node-table.ts";
 import { pickState, type StateBits } from "./diagrams/traversal.ts";

@@ -2,10 +2,11 @@
 //
 // The order is by column: the `term` of every node, then every `version`, and so on. Specs compare a
 // field of one node with the same field of another, so this order keeps their diagrams narrow.
-import { indexInDomain } from "../../model/schema/domain-index.ts";
-import { getMessageSchema, type ScalarSchema, type Schema } from "../../model/schema/schema.ts";
+
 import { IDENTITY_PERMUTATION, type Permutation } from "../../model/semantics/permutation.ts";
 import { permuteValue } from "../../model/semantics/permute.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
+import { getMessageSchema, type ScalarSchema, type Schema } from "../../runner/schema/schema.ts";
 import type { BitField } from "../compiled/state/encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../compiled/state/encoding/codec.ts";
 import type { PartLayout } from "../compiled/state/encoding/layout.ts";

@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from "node:util";
 import { isInterned } from "../../../specs/language/types/intern.ts";
 import type { SpecFunction } from "../../loader/captures/closures.ts";
 import { isNative } from "../../loader/digest/built-ins.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
-import { dropStack } from "../../platform/reused-error.ts";
+import { dropStack } from "../../runner/effects/reused-error.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { isStateAccessor } from "../compiled/state/accessors/strict-objects.ts";
 import { type Diagram, ERROR, Interruption, NONE, TRUE } from "../symbolic/diagrams/node-table.ts";
 import {

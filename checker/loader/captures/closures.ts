@@ -1,7 +1,7 @@
 // Reads what a function is made of: its syntax, and the values of the variables that it captures.
 
-import { memoizeByObject } from "../../model/schema/memoize.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { memoize } from "../project/lookups.ts";
 import { readFunctionSource } from "./function-source.ts";
 import { readCaptured } from "./read-captured.ts";

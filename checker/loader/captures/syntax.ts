@@ -1,6 +1,6 @@
 // Finds out from the syntax of a function what it captures, and whether it is safe to repeat.
 import type { Identifier, Node } from "@babel/types";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import {
   getMemberName,
   getParsedText,

@@ -3,7 +3,7 @@
 import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { runInNewContext } from "node:vm";
-import { cloneState, nativeClone } from "../../model/structured-clone.ts";
+import { cloneState, nativeClone } from "../../runner/structured-clone.ts";
 
 const GLOBALS = `Object Function Array String Number Boolean BigInt Symbol Math JSON Reflect Proxy RegExp Map Set WeakMap WeakSet
   Int8Array Uint8Array Int16Array Uint16Array Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array

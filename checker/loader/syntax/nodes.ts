@@ -7,7 +7,7 @@ import type {
   OptionalCallExpression,
   OptionalMemberExpression,
 } from "@babel/types";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 
 export type { FunctionNode, Node };
 

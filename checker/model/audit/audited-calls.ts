@@ -1,8 +1,8 @@
 // Lets a full audit skip a call that must behave like one that it has examined: the same action
 // with the same arguments, in a state that agrees on everything that the earlier call read.
-import type { Schema, Untyped } from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
-import type { PlainState } from "../state/plain-state.ts";
+import type { Schema, Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
 
 /** A variable, or one entry of a variable that is a map. */

@@ -1,8 +1,8 @@
 // Notes the calls of a network's `clear` that drop more than they seem to. An undefined pattern, such
 // as the first of no matches, drops every message, and an undefined field matches any value.
-import { listNumberedKinds } from "../schema/endpoints.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import type { NetworkSchema, Untyped } from "../schema/schema.ts";
+import { listNumberedKinds } from "../../runner/schema/endpoints.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { NetworkSchema, Untyped } from "../../runner/schema/schema.ts";
 
 export interface BroadPattern {
   /** With "overlap", the field has a number that belongs to several kinds of process. */

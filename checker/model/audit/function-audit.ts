@@ -5,9 +5,9 @@
 // the same as keys, as text and in comparisons, but only the first is falsy.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { dropStack } from "../../platform/reused-error.ts";
-import { restoreCopyingLibraries } from "../effects/libraries.ts";
-import type { ScalarSchema } from "../schema/schema.ts";
+import { restoreCopyingLibraries } from "../../runner/effects/libraries.ts";
+import { dropStack } from "../../runner/effects/reused-error.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
 import { DETERMINISM_ADVICE } from "../semantics/determinism.ts";
 import { CopyAudit } from "./copy-audit.ts";
 import type { IdConstant } from "./id-constants.ts";

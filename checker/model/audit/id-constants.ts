@@ -1,6 +1,6 @@
 // Replaces the zeros in a spec's constants during an audit. An id that a spec has copied out of its
 // domain, as in `const all = [...Node.values]`, is a plain number that no type describes.
-import type { Schema, Untyped } from "../schema/schema.ts";
+import type { Schema, Untyped } from "../../runner/schema/schema.ts";
 
 /** Puts a stand-in in place of the zeros in one part of a constant. A stand-in of 0 restores it. */
 export type Slot = (standIn: unknown) => void;

@@ -1,7 +1,13 @@
 // Finds the ids in types and in values.
+
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import {
+  extendsType,
+  listChildSchemas,
+  type ScalarSchema,
+  type Schema,
+} from "../../runner/schema/schema.ts";
 import { getParameterSchema, type Model } from "../definition/model.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import { extendsType, listChildSchemas, type ScalarSchema, type Schema } from "../schema/schema.ts";
 
 /** Returns the type of the ids or objects among the values of an `optional` or a `union`. */
 export const unwrapType = (schema: Schema): Schema =>

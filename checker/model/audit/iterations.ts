@@ -1,9 +1,9 @@
 // Counts the iterations over sets, partial maps and networks in one shadow run, and can make them behave
 // as they might for a `Set`, a `Map` or a real network. order-audit.ts compares the outcomes.
 import { YIELDS_ENTRIES } from "../../../specs/language/iterable.ts";
-import { areSameItems } from "../effects/checked-writes.ts";
-import { findChannel } from "../schema/endpoints.ts";
-import type { NetworkSchema, Untyped } from "../schema/schema.ts";
+import { areSameItems } from "../../runner/effects/checked-writes.ts";
+import { findChannel } from "../../runner/schema/endpoints.ts";
+import type { NetworkSchema, Untyped } from "../../runner/schema/schema.ts";
 
 /** A "live" loop visits the members that it adds, and skips those that it removes. */
 export type Variation = "reversed" | "rotated" | "live";

@@ -3,8 +3,8 @@
 //
 // A proxy is asked for its keys in the same way by a spread, which is harmless. Only the stack
 // tells them apart: it has a frame for `Object.entries`, but none for a spread.
-import { memoizeByObject } from "../schema/memoize.ts";
-import { getDeclaredType, type Schema } from "../schema/schema.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import { getDeclaredType, type Schema } from "../../runner/schema/schema.ts";
 
 export interface KeyListing {
   /** The name of the function, such as `entries`, or `for…in`. */

@@ -1,15 +1,16 @@
 // Tells which calls of a function may run code that no earlier call has, and so deserve an audit.
-import type { Arguments } from "../definition/model.ts";
-import { indexInDomain } from "../schema/domain-index.ts";
+
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
 import {
   getMessageSchema,
   isScalar,
   type ListSchema,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import type { PlainState } from "../state/plain-state.ts";
+} from "../../runner/schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
+import type { Arguments } from "../definition/model.ts";
 import { isFirstId, unwrapType } from "./id-types.ts";
 
 /** Limits the memory of one set of features. */

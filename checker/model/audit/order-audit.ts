@@ -5,9 +5,14 @@
 // A call that iterates is run again in other orders (iterations.ts). Only its result and the state
 // after it are compared, so `for (const n of s.waiting) s.woken.add(n)` does not depend on the order.
 import { COLLECTION_KIND } from "../../../specs/language/equal.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import { hasMissingKeys, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
-import { recordLosses } from "../state/networks.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import {
+  hasMissingKeys,
+  listChildSchemas,
+  type Schema,
+  type Untyped,
+} from "../../runner/schema/schema.ts";
+import { recordLosses } from "../../runner/state/networks.ts";
 import { getBroadClears } from "./clear-patterns.ts";
 import { unwrapType } from "./id-types.ts";
 import type { IterationSite, Variation } from "./iterations.ts";

@@ -1,6 +1,6 @@
 // Replaces clocks, sources of randomness and timers during an audit. Running a function twice would
 // notice them only by chance.
-import type { Untyped } from "../schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 
 /** A function whose result does not depend on the state. */
 interface Input {

@@ -15,10 +15,15 @@
 //
 //     const job = s.queue.shift();
 //     if (!s.busy.includes(job)) s.busy.push(job); // the second run drops the second job
-import { isObject } from "../effects/checked-writes.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import { isScalar, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
-import { recordLosses } from "../state/networks.ts";
+import { isObject } from "../../runner/effects/checked-writes.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import {
+  isScalar,
+  listChildSchemas,
+  type Schema,
+  type Untyped,
+} from "../../runner/schema/schema.ts";
+import { recordLosses } from "../../runner/state/networks.ts";
 import { unwrapType } from "./id-types.ts";
 import { hasOutcome, hasSameOutcome } from "./order-audit.ts";
 import type { RowSeparation } from "./row-identities.ts";

@@ -10,8 +10,8 @@
 //     "apart"    all new    it is none of them, and an edit of a row changes nothing else
 //
 // Two lists with the same content get the same numbers, as if one were a `slice` of the other.
-import type { ListSchema, Schema } from "../schema/schema.ts";
-import { normalize } from "../schema/values.ts";
+import type { ListSchema, Schema } from "../../runner/schema/schema.ts";
+import { normalize } from "../../runner/schema/values.ts";
 
 export type RowSeparation = "shared" | "apart" | number;
 

@@ -2,7 +2,7 @@
 import { getProgramChecks, type ProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { hasAbsoluteClock } from "../../../specs/language/types/instant.ts";
-import { listChildSchemas, type Untyped } from "../schema/schema.ts";
+import { listChildSchemas, type Untyped } from "../../runner/schema/schema.ts";
 import type { Model, ModelAction, Parameter } from "./model.ts";
 
 /** This also holds for the copy of such a spec that is searched, whose instants are relative. */

@@ -4,9 +4,9 @@ import { requireBoolean } from "../../../specs/language/predicate.ts";
 import { getProcessAction, isPartEffect } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { callSpec } from "../call-spec.ts";
-import { formatSchema } from "../schema/format.ts";
-import { isScalar, type Schema, type Untyped } from "../schema/schema.ts";
+import { callSpec } from "../../runner/call-spec.ts";
+import { formatSchema } from "../../runner/schema/format.ts";
+import { isScalar, type Schema, type Untyped } from "../../runner/schema/schema.ts";
 import {
   type Arguments,
   type FairnessConstraint,

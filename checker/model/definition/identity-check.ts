@@ -4,13 +4,13 @@
 // they need a draft.
 import { withExplanationListener } from "../../../specs/language/explain.ts";
 import { withQuantifierListener } from "../../../specs/language/quantify.ts";
-import { tryPredicate } from "../call-spec.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { buildVariables } from "../schema/variables.ts";
-import { buildState } from "../state/build-state.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import { checkIdentity, type RivalObjects } from "../../runner/effects/rival-objects.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { buildVariables } from "../../runner/schema/variables.ts";
+import { buildState } from "../../runner/state/build-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import type { Model, ModelAction, Parameter, Refinement } from "./model.ts";
-import { checkIdentity, type RivalObjects } from "./rival-objects.ts";
 
 type SpecFunction = (...inputs: Untyped[]) => Untyped;
 

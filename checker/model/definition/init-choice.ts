@@ -2,12 +2,12 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
-import { callSpec, evaluatePredicate } from "../call-spec.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import { buildState, buildValue } from "../state/build-state.ts";
+import { callSpec, evaluatePredicate } from "../../runner/call-spec.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../../runner/schema/variables.ts";
+import { buildState, buildValue } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { createInitMatcher } from "../state/init-matcher.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import type { InitialChoices } from "./initial-list.ts";
 import type { Arguments } from "./model.ts";
 import { numberArgumentChoices } from "./parameter-domains.ts";

@@ -2,7 +2,7 @@
 // computes its states one at a time, within its limits, and keeps none of them in this form. That holds
 // for iterating over `model.initials`. Any other use computes all the states, and keeps them.
 import type { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Untyped } from "../schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 
 /** The candidates for initial states, numbered in declared order. */
 export interface InitialChoices {

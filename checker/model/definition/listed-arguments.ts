@@ -32,19 +32,19 @@ import {
   type MapShape,
 } from "../../../specs/language/types/value-map.ts";
 import { SET_NAME } from "../../../specs/language/types/value-set.ts";
-import { createSchemaBinder, type InternScope } from "../schema/intern-scope.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
+import type { RivalObjects } from "../../runner/effects/rival-objects.ts";
+import { createSchemaBinder, type InternScope } from "../../runner/schema/intern-scope.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import {
   isScalar,
   listChildSchemas,
   type MapSchema,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import { matchesSchema } from "../schema/type-check.ts";
-import type { Variables } from "../schema/variables.ts";
+} from "../../runner/schema/schema.ts";
+import { matchesSchema } from "../../runner/schema/type-check.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
 import { getParameterSchema, type ModelAction, type ParameterSource } from "./model.ts";
-import type { RivalObjects } from "./rival-objects.ts";
 
 interface InternedModelParts {
   readonly variables: Variables;

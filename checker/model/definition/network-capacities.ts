@@ -1,8 +1,8 @@
 // A search needs `atMost` for a large network. A simulation or the replay of one run does not.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { MAX_BITSET_SIZE } from "../../../specs/language/types/state.ts";
-import { countValues, type Schema } from "../schema/schema.ts";
-import { needsCapacity } from "../schema/validate-schema.ts";
+import { countValues, type Schema } from "../../runner/schema/schema.ts";
+import { needsCapacity } from "../../runner/schema/validate-schema.ts";
 import type { Model } from "./model.ts";
 
 /** Returns the model. @throws SpecError if one of its networks needs `atMost` to be searched. */

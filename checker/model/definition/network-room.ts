@@ -13,11 +13,16 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { listMessageTypes } from "../../../specs/language/types/network.ts";
 import type { NetworkRoom } from "../../result.ts";
-import { hasRoom, type NetworkSchema, type Schema, type Untyped } from "../schema/schema.ts";
-import { MAX_CAPACITY, needsCapacity } from "../schema/validate-schema.ts";
-import { buildVariables, findVariable } from "../schema/variables.ts";
+import {
+  hasRoom,
+  type NetworkSchema,
+  type Schema,
+  type Untyped,
+} from "../../runner/schema/schema.ts";
+import { MAX_CAPACITY, needsCapacity } from "../../runner/schema/validate-schema.ts";
+import { buildVariables, findVariable } from "../../runner/schema/variables.ts";
+import { compareQueues } from "../../runner/state/networks.ts";
 import { listLeaves } from "../state/leaves.ts";
-import { compareQueues } from "../state/networks.ts";
 import type { WithinBound } from "./model.ts";
 
 type AnyInstance = Instance<AnySpec>;

@@ -1,4 +1,4 @@
-import type { NetworkSchema } from "../schema/schema.ts";
+import type { NetworkSchema } from "../../runner/schema/schema.ts";
 import type { Model } from "./model.ts";
 
 export interface NetworkVariable {

@@ -6,8 +6,8 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listAllValues } from "../../../specs/language/types/domain.ts";
 import { isInterned } from "../../../specs/language/types/intern.ts";
 import type { ValueType } from "../../../specs/language/types/type.ts";
-import { formatSchema, formatUnknown } from "../schema/format.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
+import { formatSchema, formatUnknown } from "../../runner/schema/format.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import {
   countValues,
   isScalar,
@@ -15,10 +15,10 @@ import {
   type ScalarSchema,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import { hasSearchLimits } from "../schema/search-limits.ts";
-import { validateSchema } from "../schema/validate-schema.ts";
-import { createPlainMap } from "../state/plain-state.ts";
+} from "../../runner/schema/schema.ts";
+import { hasSearchLimits } from "../../runner/schema/search-limits.ts";
+import { validateSchema } from "../../runner/schema/validate-schema.ts";
+import { createPlainMap } from "../../runner/state/plain-state.ts";
 import type { Arguments } from "./model.ts";
 
 /** A parameter's schema, and its values in the order in which they are tried. */

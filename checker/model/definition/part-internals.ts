@@ -5,7 +5,7 @@ import { isGenerated } from "../../../specs/language/generated.ts";
 import { createEmptyValue } from "../../../specs/language/part.ts";
 import { getProgramParts, getRole, INTERNAL } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
-import type { Untyped } from "../schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 
 export const listPartsWithInternals = ({ state }: AnySpec): string[] =>
   Object.keys(state).filter(

@@ -2,8 +2,13 @@
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { isScalar, listChildSchemas, type ScalarSchema, type Schema } from "../schema/schema.ts";
-import { buildVariables } from "../schema/variables.ts";
+import {
+  isScalar,
+  listChildSchemas,
+  type ScalarSchema,
+  type Schema,
+} from "../../runner/schema/schema.ts";
+import { buildVariables } from "../../runner/schema/variables.ts";
 import { listLivenessNames, type Model, type Refinement } from "./model.ts";
 
 type SelectedProperties = Pick<Model, "refinements" | "liveness" | "fairRefinements">;

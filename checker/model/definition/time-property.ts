@@ -4,7 +4,7 @@
 import { infinitelyOften } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Untyped } from "../schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { hasClockOfInstants, isGuardedClock } from "./clock-guards.ts";
 import type { Arguments, LivenessProperty, ModelAction } from "./model.ts";
 

@@ -1,7 +1,8 @@
 // Guard conditions that only keep an instance finite: `boundConditions` and `withoutBound`.
+
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, GuardCondition, Model, ModelAction } from "../definition/model.ts";
-import type { Untyped } from "../schema/schema.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { isActionEnabled } from "./step.ts";
 
 export const declaresBounds = ({ spec, actions }: Model): boolean =>

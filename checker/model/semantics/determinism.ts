@@ -1,8 +1,8 @@
 // Detects actions and properties that are not pure functions. A search of such a spec proves
 // nothing.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { ENGINE_BUG_NOTE } from "./engine-difference.ts";
 import { applyAction, formatStep, isActionEnabled } from "./step.ts";

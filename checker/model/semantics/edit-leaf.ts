@@ -1,8 +1,9 @@
 // Changes one value of a state, so that the spec's code can be asked what it would do there.
+
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model, ModelAction } from "../definition/model.ts";
-import type { Untyped } from "../schema/schema.ts";
 import type { StateLeaf } from "../state/leaves.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { applyAction } from "./step.ts";
 
 const EDIT: Omit<ModelAction, "effect"> = {

@@ -1,6 +1,6 @@
 // The error for a result of a fast engine that the reference semantics contradict.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { PlainState } from "../state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 const WAY_FORWARD =
   "Please report it with the spec. To go on, use --engine reference, which is slower but defines the right result.";

@@ -1,7 +1,8 @@
 // The bound of the counters, and the option `faultsWithin`. To a search they are one more bound of `within`, and
 // always the last, so that any other bound cuts a step off first.
+
+import { areLimitsLifted, runWithoutLimits } from "../../runner/schema/bounds.ts";
 import { FAULT_BOUND, hasFaultBound, type Model } from "../definition/model.ts";
-import { areLimitsLifted, runWithoutLimits } from "../schema/bounds.ts";
 import { describeCounters } from "../state/counters.ts";
 import { listNumberFields, type NumberField } from "../state/numbers.ts";
 import { findCutStep } from "./overflow.ts";

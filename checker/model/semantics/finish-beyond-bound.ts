@@ -3,8 +3,8 @@
 // With `tries: counter(3)`, a token may expire when `tries` is 3, so that the call which renews it is cut
 // off. Such a bound limits only the faults, and the recovery may go on beyond it.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model } from "../definition/model.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { liftFaultBound } from "./fault-bound.ts";
 import { type Goal, listStepsUnlessAtBound } from "./reachability.ts";

@@ -8,11 +8,11 @@
 // that reacts to the outage or to the deadline, such as giving the lease up, is not. If time cannot go
 // on without a hurried step, it has stopped.
 import { mayNeverHappen } from "../../../specs/language/role.ts";
-import { ignoreSpecErrors } from "../call-spec.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import { runWithoutLimits } from "../schema/bounds.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
 import { editLeaf } from "./edit-leaf.ts";
 import { forceFaults } from "./outages.ts";

@@ -4,12 +4,12 @@
 // the code that asks is run once for each combination of answers. Code that reads the network in any
 // other way throws.
 import { equal } from "../../../specs/language/equal.ts";
+import { addressReply } from "../../runner/schema/endpoints.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { normalize } from "../../runner/schema/values.ts";
+import { buildValue } from "../../runner/state/build-state.ts";
 import type { NetworkVariable } from "../definition/networks.ts";
-import { addressReply } from "../schema/endpoints.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { normalize } from "../schema/values.ts";
-import { buildValue } from "../state/build-state.ts";
 import { markStandIn } from "../state/stand-ins.ts";
 
 const MAX_RUNS = 1_000;

@@ -10,6 +10,9 @@
 // That covers every real run, and some that are not real. So if the goal is out of reach here, it is so
 // in a network of any size. This is the idea of the merged engine, but it shares no code with that one,
 // and so can confirm its traces. Without a network, these are simply the real runs.
+
+import { getMessageSchema, type Untyped } from "../../runner/schema/schema.ts";
+import { createPlainRecord, type PlainState } from "../../runner/state/plain-state.ts";
 import { removeIdentityCheck } from "../definition/identity-check.ts";
 import {
   type Arguments,
@@ -19,8 +22,6 @@ import {
   type ModelAction,
 } from "../definition/model.ts";
 import { listNetworks, type NetworkVariable } from "../definition/networks.ts";
-import { getMessageSchema, type Untyped } from "../schema/schema.ts";
-import { createPlainRecord, type PlainState } from "../state/plain-state.ts";
 import { getStateKey, getValueKey } from "../state/state-key.ts";
 import { hasDeclaredBound, isBound } from "./declared-bounds.ts";
 import {

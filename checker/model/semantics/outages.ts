@@ -8,11 +8,11 @@
 // enabled. It then puts back only what marks the outage, such as `up` or `downSince`. If that stops
 // the clock again, time waits for the outage itself. If not, it was only waiting for the heartbeat.
 import { mayNeverHappen } from "../../../specs/language/role.ts";
-import { ignoreSpecErrors } from "../call-spec.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model, ModelAction } from "../definition/model.ts";
-import { runWithoutLimits } from "../schema/bounds.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
 import { editLeaf } from "./edit-leaf.ts";
 import { applyOrCut, CutStep } from "./overflow.ts";

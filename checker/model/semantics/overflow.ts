@@ -4,10 +4,10 @@
 // error. No engine can store such a state, so the effect runs again here without the limits of the
 // types, and the bounds are evaluated on its result. All engines use this file for that.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { evaluatePredicate } from "../call-spec.ts";
+import { evaluatePredicate } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import { runWithoutLimits } from "../schema/bounds.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { applyAction } from "./step.ts";
 
 /** A step that a bound cuts off, and whose result does not fit the types. */

@@ -4,10 +4,10 @@
 // goal cannot be reached in that way, its property is violated, and no loop is needed to show it.
 import type { Obligation } from "../../../specs/language/property.ts";
 import type { Json } from "../../result.ts";
-import { callSpec } from "../call-spec.ts";
+import { callSpec } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { LivenessProperty, Model, ModelAction } from "../definition/model.ts";
 import { isRequest } from "../definition/roles.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { toJson } from "./json.ts";
 import { type Goal, getPropertyGoal } from "./reachability.ts";
 

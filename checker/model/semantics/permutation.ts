@@ -1,5 +1,5 @@
 // Permutations of symmetric ids, and the swaps (transpositions) that generate them.
-import type { ScalarSchema } from "../schema/schema.ts";
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
 
 /** For each permuted domain, the new index of each id. */
 export type Permutation = ReadonlyMap<ScalarSchema, readonly number[]>;

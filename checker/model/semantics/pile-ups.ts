@@ -8,10 +8,14 @@
 //
 // The states alone would not do, since their copies may come from the fault `duplicates`.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Schema } from "../../runner/schema/schema.ts";
+import {
+  areDifferentOnOneLink,
+  type NetworkCalls,
+  recordNetworkCalls,
+} from "../../runner/state/networks.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import type { Schema } from "../schema/schema.ts";
-import { areDifferentOnOneLink, type NetworkCalls, recordNetworkCalls } from "../state/networks.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { tryWithTimeout } from "../timeout.ts";
 import { findBound } from "./overflow.ts";

@@ -1,8 +1,8 @@
 // Describes the mistakes of a program that a state shows: an open transaction, or stopped time.
 
 import { getProgramChecks, type ProgramChecks } from "../../../specs/language/process-metadata.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model } from "../definition/model.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getWaysToTick, listWaysFrom, type WaysToGoal } from "./reachability.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 

@@ -3,8 +3,8 @@
 // A fault need not happen, so a design that can go on only after a crash or a loss is stuck. The
 // same holds for a step of the environment, and for an outcome that `faultWhen` selects.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
 import { listSwaps } from "./permutation.ts";
 import { permuteArguments } from "./permute.ts";
 

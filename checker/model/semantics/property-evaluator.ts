@@ -1,10 +1,10 @@
 // Evaluates a model's safety properties and bounds on plain states and steps.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { PropertyKind } from "../../result.ts";
-import { evaluatePredicate } from "../call-spec.ts";
+import { evaluatePredicate } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import { runWithoutLimits } from "../schema/bounds.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import type { CutStep } from "./overflow.ts";
 import { RefinementCheck } from "./refinement-check.ts";
 import { formatStep } from "./step.ts";

@@ -1,10 +1,10 @@
 // Checks the safety part of a refinement. Under the mapping, every initial state must be an initial
 // state of the abstract spec, and every step must be one of its steps or leave its state unchanged.
-import { callSpec } from "../call-spec.ts";
+import { callSpec } from "../../runner/call-spec.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { buildModel } from "../definition/build-model.ts";
 import type { Model, Refinement } from "../definition/model.ts";
-import { buildState } from "../state/build-state.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 
 /** Checks one refinement of a model. The abstract instance's bounds do not apply. */

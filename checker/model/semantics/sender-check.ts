@@ -13,11 +13,11 @@ import {
   type Processes,
 } from "../../../specs/language/running-processes.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { ignoreSpecErrors } from "../call-spec.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { recordNetworkCalls } from "../../runner/state/networks.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { recordNetworkCalls } from "../state/networks.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { applyAction } from "./step.ts";
 
 /** An enabled step of a random run. */

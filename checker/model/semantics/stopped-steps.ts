@@ -27,13 +27,13 @@ import {
   type Processes,
 } from "../../../specs/language/running-processes.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { ignoreSpecErrors, tryPredicate } from "../call-spec.ts";
+import { ignoreSpecErrors, tryPredicate } from "../../runner/call-spec.ts";
+import { formatValue } from "../../runner/schema/format.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { buildValue } from "../../runner/state/build-state.ts";
+import { EffectWatch, interceptMembers, type Process } from "../audit/effect-watch.ts";
 import { unwrapIdentityCheck } from "../definition/identity-check.ts";
 import type { Arguments, GuardCondition, Model, ModelAction } from "../definition/model.ts";
-import { EffectWatch, interceptMembers, type Process } from "../effects/effect-watch.ts";
-import { formatValue } from "../schema/format.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { buildValue } from "../state/build-state.ts";
 
 /** Returns the model with the test in its effects. A mutant may let a dead node act on purpose. */
 export const rejectStoppedSteps = (model: Model): Model => {

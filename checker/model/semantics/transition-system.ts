@@ -1,8 +1,8 @@
 // The interface of anything whose states can be explored, and its implementation for a model.
 
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Arguments, Model } from "../definition/model.ts";
-import { buildState } from "../state/build-state.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyOrCut, CutStep } from "./overflow.ts";
 import { isActionEnabled, listArguments } from "./step.ts";

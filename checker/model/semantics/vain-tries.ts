@@ -7,13 +7,14 @@
 //
 // Every bound has states of the second kind, so they say nothing about the design. In the first, the
 // number that the bound limits is still unused. That is a deadlock, unless the bound is too low.
+
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model } from "../definition/model.ts";
-import { runWithoutLimits } from "../schema/bounds.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import type { Untyped } from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
 import { listLeaves } from "../state/leaves.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { type OpenOutcome, OpenRuns, type StoppedStep } from "./open-runs.ts";
 import type { Goal } from "./reachability.ts";
 import { applyAction } from "./step.ts";

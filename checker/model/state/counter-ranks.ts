@@ -1,6 +1,6 @@
 // Describes a state without saying how high its counters are. Only their order is kept, so the terms
 // 4, 7, 7 and the terms 20, 21, 21 look the same.
-import { memoizeByObject } from "../schema/memoize.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import {
   extendsType,
   getMessageSchema,
@@ -8,11 +8,11 @@ import {
   listChildSchemas,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
+} from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { getCounterBound } from "./counters.ts";
 import { listLeaves } from "./leaves.ts";
-import type { PlainState } from "./plain-state.ts";
 import { getValueKey } from "./state-key.ts";
 
 type Rename = (counter: number) => unknown;

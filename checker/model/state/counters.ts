@@ -3,12 +3,12 @@
 // `counter(3)` is a range with six spare values, whose schema has `bound: 3`. A state is within the
 // bound while no counter is above 3. The spare values are for the recovery (engines/real/).
 import { equal } from "../../../specs/language/equal.ts";
-import { areLimitsLifted } from "../schema/bounds.ts";
-import type { ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
+import { areLimitsLifted } from "../../runner/schema/bounds.ts";
+import type { ScalarSchema, Schema, Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listLeaves, type StateLeaf } from "./leaves.ts";
 import { listNumberFields, type NumberField } from "./numbers.ts";
-import type { PlainState } from "./plain-state.ts";
 
 export interface CounterField extends NumberField {
   /** The `n` of `counter(n)`. */

@@ -1,10 +1,10 @@
 // Finds a state among the initial states, and builds only those that could be equal to it.
 import { getInitialEntry } from "../../../specs/language/map-literal.ts";
-import { indexInDomain } from "../schema/domain-index.ts";
-import { isScalar, type Schema, type Untyped } from "../schema/schema.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import { buildState } from "./build-state.ts";
-import type { PlainState } from "./plain-state.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
+import { isScalar, type Schema, type Untyped } from "../../runner/schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../../runner/schema/variables.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { getStateKey } from "./state-key.ts";
 
 /** Returns the initial state that equals `state`. `initials` are valid, in the form of `init`. */

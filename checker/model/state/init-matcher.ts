@@ -8,9 +8,9 @@ import {
   isScalar,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import { matchesSchema } from "../schema/type-check.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
+} from "../../runner/schema/schema.ts";
+import { matchesSchema } from "../../runner/schema/type-check.ts";
+import { getVariableSchemas, type Variables } from "../../runner/schema/variables.ts";
 
 /** Copying a larger domain into a set costs more than the faster lookups save. */
 const MAX_COPIED_VALUES = 1_000;

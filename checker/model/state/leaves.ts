@@ -1,10 +1,10 @@
 // Flattens the state into its leaves, for coverage and for finding networks inside records and
 // maps.
-import { formatScalar } from "../schema/format.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import type { NetworkSchema, ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
-import type { PlainState } from "./plain-state.ts";
+import { formatScalar } from "../../runner/schema/format.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { NetworkSchema, ScalarSchema, Schema, Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 /** A part of the state that is neither a record nor a map. */
 export interface StateLeaf {

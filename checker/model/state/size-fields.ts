@@ -1,11 +1,11 @@
 // The sizes of sets and maps of numbers, such as the ballots that an acceptor has seen. Like the length of a list,
 // such a size may be what a guard limits.
-import { memoizeByObject } from "../schema/memoize.ts";
-import type { Schema, Untyped } from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import type { Schema, Untyped } from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listLeaves, type StateLeaf } from "./leaves.ts";
 import { listNumberFields, type NumberField } from "./numbers.ts";
-import type { PlainState } from "./plain-state.ts";
 
 /** A shorter range may number the nodes, of which a set rightly holds no more than all. */
 const MIN_VALUES = 8;

@@ -1,10 +1,15 @@
 // Encodes plain states as strings that identify them, and hashes sets of such keys.
 import { isInterned } from "../../../specs/language/types/intern.ts";
-import { indexInDomain } from "../schema/domain-index.ts";
-import { memoizeByObject } from "../schema/memoize.ts";
-import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
-import { getVariableSchemas, type Variables } from "../schema/variables.ts";
-import type { PlainState } from "./plain-state.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
+import { memoizeByObject } from "../../runner/schema/memoize.ts";
+import {
+  getMessageSchema,
+  isScalar,
+  type Schema,
+  type Untyped,
+} from "../../runner/schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 /** Returns a string that two states of the same variables share exactly if they are equal. */
 export const getStateKey = (variables: Variables, state: PlainState): string =>

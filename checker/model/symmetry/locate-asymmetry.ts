@@ -5,10 +5,10 @@
 // node3, and that the trace ends in { node1: voted, node2: movedOn, node3: silent }. The reader
 // must then swap node1 and node2. So the check is repeated on the printed state.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { type Model, restoreRefinements } from "../definition/model.ts";
 import { type IdSwap, listSwaps } from "../semantics/permutation.ts";
 import { formatStep } from "../semantics/step.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { PlainRefinementSymmetry } from "./refinement-symmetry.ts";
 import { AsymmetryError, SymmetryCheck } from "./symmetry-check.ts";
 

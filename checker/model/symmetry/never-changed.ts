@@ -1,12 +1,13 @@
 // Corrects coverage for symmetry reduction. The search sees only one representative of each orbit,
 // so something that looks constant may still differ in the other states of an orbit.
+
+import { formatScalar } from "../../runner/schema/format.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listRefinements, type Model } from "../definition/model.ts";
-import { formatScalar } from "../schema/format.ts";
 import { listSwaps } from "../semantics/permutation.ts";
 import { permuteState } from "../semantics/permute.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getValueKey } from "../state/state-key.ts";
 
 /**

@@ -5,9 +5,10 @@
 // permuted-key.ts computes the key of the result without building it. The reduction is sound only
 // if the spec treats all ids the same, which symmetry-check.ts and refinement-symmetry.ts test.
 // never-changed.ts corrects the coverage report.
+
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Model } from "../definition/model.ts";
 import { listPermutations } from "../semantics/permutation.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { getPermutedKey } from "./permuted-key.ts";
 import { PlainRefinementSymmetry } from "./refinement-symmetry.ts";
 import { SymmetryCheck } from "./symmetry-check.ts";

@@ -1,8 +1,8 @@
 // Computes the key of a permuted state without building that state. Two keys are equal exactly if
 // the permuted states are.
 
-import { indexInDomain } from "../schema/domain-index.ts";
-import { findEndpoint } from "../schema/endpoints.ts";
+import { indexInDomain } from "../../runner/schema/domain-index.ts";
+import { findEndpoint } from "../../runner/schema/endpoints.ts";
 import {
   extendsType,
   isAtom,
@@ -11,11 +11,11 @@ import {
   type ScalarSchema,
   type Schema,
   type Untyped,
-} from "../schema/schema.ts";
-import type { Variables } from "../schema/variables.ts";
+} from "../../runner/schema/schema.ts";
+import type { Variables } from "../../runner/schema/variables.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { memoizeByPermutation, type Permutation } from "../semantics/permutation.ts";
 import { permuteValue } from "../semantics/permute.ts";
-import type { PlainState } from "../state/plain-state.ts";
 
 export const getPermutedKey = (
   variables: Variables,

@@ -1,11 +1,12 @@
 // Checks that a refinement is symmetric. The abstract spec must be symmetric in the ids that it
 // shares with the concrete spec, and the mapping must commute with permutations.
+
+import type { ScalarSchema } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listRefinements, type Model, type Refinement } from "../definition/model.ts";
 import { matchSymmetricDomains } from "../definition/symmetric-domains.ts";
-import type { ScalarSchema } from "../schema/schema.ts";
 import { IDENTITY_PERMUTATION, type IdSwap, type Permutation } from "../semantics/permutation.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { createPermutedKeyCache } from "./permuted-key.ts";
 import { type RefinementSymmetry, SymmetryCheck } from "./symmetry-check.ts";
 

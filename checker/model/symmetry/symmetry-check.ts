@@ -2,6 +2,8 @@
 // swaps two ids in a state and compares the steps and properties before and after the swap.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import {
   type Arguments,
   getParameterSchema,
@@ -21,8 +23,6 @@ import {
 } from "../semantics/permutation.ts";
 import { permuteState } from "../semantics/permute.ts";
 import { formatStep, isActionEnabled, listArguments } from "../semantics/step.ts";
-import { buildState } from "../state/build-state.ts";
-import type { PlainState } from "../state/plain-state.ts";
 import { createPermutedKeyCache, getPermutedValueKey } from "./permuted-key.ts";
 
 export const ASYMMETRY_ADVICE =

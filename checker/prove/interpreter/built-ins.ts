@@ -2,7 +2,7 @@
 // as they are on concrete arguments. All others are refused.
 import assert from "node:assert";
 import { isInterned } from "../../../specs/language/types/intern.ts";
-import { cloneState, nativeClone } from "../../model/structured-clone.ts";
+import { cloneState, nativeClone } from "../../runner/structured-clone.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { ListView, MapView, RecordView } from "../state/views.ts";

@@ -4,7 +4,7 @@
 // Here the rule of translate.ts is reversed. An extra abstract step would excuse a wrong concrete
 // one, so these formulas may allow fewer steps than the spec, but never more. Whatever would get an
 // arbitrary value is refused, and a step that may throw does not count.
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { getMember } from "../interpreter/members.ts";
 import type { Expr } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";

@@ -1,5 +1,5 @@
 // The stand-in for an `instance(...)` inside a spec function, which is what the spec refines.
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { context, type Hazard, NumberedIds, refuse, withContext } from "../values/context.ts";
 import * as V from "../values/values.ts";
 

@@ -2,7 +2,7 @@
 // such domains, and such numbers hint at sizes where the spec behaves differently.
 
 import { listDescendants } from "../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { type Closure, ClosureReader } from "../interpreter/closures.ts";
 import { isSymbolic } from "../values/values.ts";
 

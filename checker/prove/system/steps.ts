@@ -1,7 +1,7 @@
 // Translates the initial states and the actions of a spec. An action gives one step for each form
 // of its arguments, such as each type of message. `buildStep`, at the end, says what a step means.
 import { listMessageTypes } from "../../../specs/language/types/network.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import type { Expr, Variable } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 import { assign } from "../state/assign.ts";

@@ -1,5 +1,5 @@
 // Where the code that is being translated stands: on which path, and under which quantifiers.
-import { dropStack } from "../../platform/reused-error.ts";
+import { dropStack } from "../../runner/effects/reused-error.ts";
 import type { Expr, Variable } from "../logic/terms.ts";
 import * as T from "../logic/terms.ts";
 

@@ -2,9 +2,9 @@
 
 import { listIdDomains } from "../../model/audit/id-types.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { formatScalar } from "../../model/schema/format.ts";
-import { buildState } from "../../model/state/build-state.ts";
 import type { Json } from "../../result.ts";
+import { formatScalar } from "../../runner/schema/format.ts";
+import { buildState } from "../../runner/state/build-state.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";

@@ -3,10 +3,10 @@
 import { Graph, layout } from "@dagrejs/dagre";
 import type { Model } from "../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
-import { buildState } from "../../model/state/build-state.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { Json } from "../../result.ts";
+import { buildState } from "../../runner/state/build-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { listSteps } from "../../search/enabled-steps.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { toNamedStep } from "../../trace/walker.ts";

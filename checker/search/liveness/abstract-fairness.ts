@@ -8,9 +8,9 @@ import { argumentsToJson } from "../../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { AbstractFairnessConstraint } from "../../result.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import { StepLabels } from "./labels.ts";
 

@@ -2,7 +2,7 @@
 import { mayNeverHappen } from "../../../specs/language/role.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
 import { isEndingRole } from "../../model/definition/roles.ts";
-import { isScalar, type Schema } from "../../model/schema/schema.ts";
+import { isScalar, type Schema } from "../../runner/schema/schema.ts";
 import type { AssumptionChecker, Assumptions, FairnessEntry } from "./assumptions.ts";
 import type { FairnessKind } from "./fairness.ts";
 import type { Outcome } from "./labels.ts";

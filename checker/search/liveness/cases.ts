@@ -1,9 +1,9 @@
 // Splits properties into the cases that are checked one by one, and builds their findings.
 import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
-import { formatValue } from "../../model/schema/format.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import { getPropertyGoal } from "../../model/semantics/reachability.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import { formatValue } from "../../runner/schema/format.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { Finding, GraphSource, Search } from "../search.ts";
 import { AbstractFairness } from "./abstract-fairness.ts";

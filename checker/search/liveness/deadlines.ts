@@ -2,7 +2,7 @@
 import type { Deadline } from "../../../specs/language/part.ts";
 import { listTimersWithDeadlines } from "../../model/definition/clock-guards.ts";
 import { getRelativeTime, type Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 export interface StateSource {
   stateAt(state: number): PlainState;

@@ -5,12 +5,13 @@
 // budget that they could have used up. A stop from which they can never come again is a deadlock after all.
 //
 // The search need not have ended. A state that it has not expanded may do anything, so each finding is real.
-import { tryPredicate } from "../../model/call-spec.ts";
+
 import { isOpen, omitIdleStates } from "../../model/definition/idle.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import { isRequest } from "../../model/definition/roles.ts";
 import { canProtocolAct, isWaitingForClock } from "../../model/semantics/clocks.ts";
 import { mayBeProgress } from "../../model/semantics/progress.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
 import type { Finding } from "../search.ts";
 import { CUT, type LazyGraph, type StateGraph } from "../state-graph.ts";
 import { markStatesThatReach } from "./backward-search.ts";

@@ -10,7 +10,7 @@ import {
   type WaysToGoal,
 } from "../../model/semantics/reachability.ts";
 import { findCutAction } from "../../model/semantics/way-to-bound.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import type { Search } from "../search.ts";
 import { CUT, type LazyGraph, type StateGraph, toLazyGraph } from "../state-graph.ts";
 import { markStatesThatReach } from "./backward-search.ts";

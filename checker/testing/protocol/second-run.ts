@@ -6,9 +6,9 @@
 import { includesMessage } from "../../conform/messages/candidate.ts";
 import type { Mismatch } from "../../conform/messages/message-follower.ts";
 import type { Move, SpecMoves } from "../../conform/messages/spec-moves.ts";
-import { isCausedByBound } from "../../model/schema/bounds.ts";
 import { isEnabledWithoutBounds } from "../../model/semantics/declared-bounds.ts";
 import { findFailedCondition } from "../../model/semantics/step.ts";
+import { isCausedByBound } from "../../runner/schema/bounds.ts";
 import { isDivergence } from "./message-report.ts";
 import { isBound, type MessageRow, MessageRun, type RunFailure } from "./message-run.ts";
 

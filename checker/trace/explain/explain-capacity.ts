@@ -5,10 +5,10 @@ import type { Arguments, Model, ModelAction } from "../../model/definition/model
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { formatStep, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import { listLossyNetworks } from "../../model/state/leaves.ts";
-import { recordLosses, recordLostOnlyCopy } from "../../model/state/networks.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { ViolationExplanation } from "../../result.ts";
+import { recordLosses, recordLostOnlyCopy } from "../../runner/state/networks.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 interface LoopStep {
   readonly action: ModelAction;

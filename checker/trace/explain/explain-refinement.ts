@@ -1,13 +1,14 @@
 // Explains why an abstract spec does not allow a step or an initial state.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Model, Refinement } from "../../model/definition/model.ts";
 import { argumentsToJson, stateToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { applyAction, findFailedCondition, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import { tryWithTimeout } from "../../model/timeout.ts";
 import type { DisabledAbstractStep, ViolationExplanation } from "../../result.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { describeCondition, explainCondition } from "./failed-guard.ts";
 
 const MAX_DISABLED_STEPS = 4;

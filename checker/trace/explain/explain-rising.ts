@@ -1,8 +1,9 @@
 // Finds what repeats in the rounds of a run whose term keeps rising, and which messages come to nothing.
-import { tryPredicate } from "../../model/call-spec.ts";
+
 import { FAULT_BOUND, type Model, type ModelAction } from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import type { RisingNumber, ViolationExplanation } from "../../result.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
 import type { Finding } from "../../search/search.ts";
 import type { RunStep, SpecRun } from "../reconstruct-run.ts";
 import { findLivenessCase } from "./explain-violation.ts";

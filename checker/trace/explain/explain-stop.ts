@@ -1,13 +1,14 @@
 // Says why a state in which a spec stops is not idle (model/definition/idle.ts).
-import { tryPredicate } from "../../model/call-spec.ts";
+
 import { getPosition, isOpen } from "../../model/definition/idle.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { formatScalar } from "../../model/schema/format.ts";
-import { getMessageSchema, type Untyped } from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import { listLeaves } from "../../model/state/leaves.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { UnfinishedWork } from "../../result.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
+import { formatScalar } from "../../runner/schema/format.ts";
+import { getMessageSchema, type Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 export const listUnfinishedWork = (model: Model, state: PlainState): UnfinishedWork[] => {
   const { goals = [], mailboxes = [], restingPlaces = [] } = model.idle ?? {};

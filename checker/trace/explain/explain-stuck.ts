@@ -9,7 +9,6 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { listNetworks } from "../../model/definition/networks.ts";
 import { isBookkeeping } from "../../model/definition/part-internals.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { argumentsToJson, stateToJson } from "../../model/semantics/json.ts";
 import { OpenRuns, type OpenStep } from "../../model/semantics/open-runs.ts";
 import {
@@ -18,9 +17,10 @@ import {
   listStepsUnlessAtBound,
 } from "../../model/semantics/reachability.ts";
 import { applyAction, findFailedCondition, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { Json, StateRead, ViolationExplanation, Wait } from "../../result.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { explainDeadlock } from "./explain-violation.ts";
 import { recordStateReads } from "./state-reads.ts";
 

@@ -22,7 +22,6 @@ import {
   getProcessAction,
   isImplicitAction,
 } from "../../../specs/language/process-metadata.ts";
-import { callSpec, ignoreSpecErrors } from "../../model/call-spec.ts";
 import { buildAction } from "../../model/definition/actions.ts";
 import { isAwaitable } from "../../model/definition/fairness.ts";
 import type {
@@ -33,8 +32,6 @@ import type {
 } from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import { findFailedCondition, formatStep } from "../../model/semantics/step.ts";
-import { recordLosses } from "../../model/state/networks.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type {
   BlockedStep,
@@ -42,6 +39,9 @@ import type {
   UntakenStep,
   ViolationExplanation,
 } from "../../result.ts";
+import { callSpec, ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { recordLosses } from "../../runner/state/networks.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { describeCondition, explainCondition, listGuardReads } from "./failed-guard.ts";
 import { listIgnoredMessages } from "./ignored-messages.ts";
 import {

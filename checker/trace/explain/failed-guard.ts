@@ -1,7 +1,6 @@
 // Explains why a guard is false. Failed refinements and conformance checks both report this.
 
 import { removeCounters } from "../../loader/captures/function-source.ts";
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
 import type {
   Arguments,
   GuardCondition,
@@ -9,8 +8,9 @@ import type {
   ModelAction,
 } from "../../model/definition/model.ts";
 import { isActionEnabled } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import type { FailedGuard, StateRead } from "../../result.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { recordStateReads } from "./state-reads.ts";
 
 const MAX_SOURCE_LENGTH = 300;

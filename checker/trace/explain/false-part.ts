@@ -14,10 +14,10 @@ import {
   type Node,
 } from "../../loader/syntax/nodes.ts";
 import type { Model } from "../../model/definition/model.ts";
-import type { Schema, Untyped } from "../../model/schema/schema.ts";
-import { getVariableSchemas } from "../../model/schema/variables.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import type { FalseSubexpression } from "../../result.ts";
+import type { Schema, Untyped } from "../../runner/schema/schema.ts";
+import { getVariableSchemas } from "../../runner/schema/variables.ts";
 import { type PausedCall, parsePredicate, pauseAtReturn } from "./paused-call.ts";
 import { recordQuantifiers } from "./quantifiers.ts";
 

@@ -3,9 +3,9 @@ import { countsIdleSteps } from "../../model/definition/fairness.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { isChoice } from "../../model/definition/roles.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { IdleRetry } from "../../result.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 
 interface LoopStep {
   readonly action: ModelAction;

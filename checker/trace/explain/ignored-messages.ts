@@ -1,12 +1,12 @@
 // Finds the steps of a loop that receive a message and do nothing with it. A protocol that keeps
 // sending and still makes no progress usually has its mistake in such a receiver.
 import type { Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import { formatStep } from "../../model/semantics/step.ts";
-import { recordLosses } from "../../model/state/networks.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { IgnoredMessage, StateRead } from "../../result.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { recordLosses } from "../../runner/state/networks.ts";
 import { recordEffectReads } from "./explain-stuck.ts";
 import { recordStateReads } from "./state-reads.ts";
 import { forceStep, type Step } from "./steps-to-goal.ts";

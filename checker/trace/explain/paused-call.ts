@@ -16,7 +16,7 @@ import {
 } from "../../loader/syntax/nodes.ts";
 import { parseFunction } from "../../loader/syntax/parse.ts";
 import { unwrapIdentityCheck } from "../../model/definition/identity-check.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 
 export interface PausedCall {
   /** The nodes of the function's body, without those of the functions in it. Outer ones come first. */

@@ -8,15 +8,15 @@ import {
 import { removeCounters } from "../../loader/captures/function-source.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
+import { toJson } from "../../model/semantics/json.ts";
+import type { FalseSubexpression, Json, QuantifierResult } from "../../result.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import {
   getMessageSchema,
   isScalar,
   type ScalarSchema,
   type Schema,
-} from "../../model/schema/schema.ts";
-import { toJson } from "../../model/semantics/json.ts";
-import type { FalseSubexpression, Json, QuantifierResult } from "../../result.ts";
+} from "../../runner/schema/schema.ts";
 
 const MAX_QUANTIFIERS = 12;
 const MAX_SOURCE_LENGTH = 500;

@@ -4,12 +4,13 @@
 // It has changed its state and sent a message, just like one that grants its vote. The difference shows
 // if the step is taken again with the voter already at term 7. A refusal then sends the same reply and
 // changes nothing, so all that the voter did was to take over the term. A grant still records its vote.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Model } from "../../model/definition/model.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { editLeaf } from "../../model/semantics/edit-leaf.ts";
 import { listLeaves } from "../../model/state/leaves.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import type { RunStep } from "../reconstruct-run.ts";
 import { forceStep, isEnabled } from "./steps-to-goal.ts";
 

@@ -1,9 +1,10 @@
 // Picks the steps that matter to a liveness report: those after which the goal can be reached soon.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
-import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import type { PlainState } from "../../runner/state/plain-state.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
 
 /** The search is limited by its work, since a limit on time would make reports differ between runs. */

@@ -3,14 +3,15 @@
 // With the guard `role !== "leader" && term < 2`, an election is stuck once all nodes are in term 2. Such a
 // guard shows in three facts. The step raises a number if it is forced, and is enabled in the same state with a
 // lower one. The guard compares that number with no other. And unlike the level of a buffer, no step lowers it.
-import { ignoreSpecErrors } from "../../model/call-spec.ts";
+
 import type { Model } from "../../model/definition/model.ts";
-import { runWithoutLimits } from "../../model/schema/bounds.ts";
-import type { Untyped } from "../../model/schema/schema.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../../model/semantics/json.ts";
 import { findFailedCondition } from "../../model/semantics/step.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { BlockedStep } from "../../result.ts";
+import { ignoreSpecErrors } from "../../runner/call-spec.ts";
+import { runWithoutLimits } from "../../runner/schema/bounds.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
 import { describeCondition, explainCondition } from "./failed-guard.ts";
 import { forceStep, isEnabled, type Step } from "./steps-to-goal.ts";
 

@@ -4,7 +4,7 @@ import {
   type SideSearchOptions,
 } from "../../../checker/check/side-searches.ts";
 import { check, checkMutant, resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   alwaysReachable,
   boolean,

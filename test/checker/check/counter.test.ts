@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText, simulate } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { SIDE_SEARCH_OPTION } from "../../../checker/check/side-searches.ts";
 import { check } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { listMergedNotices } from "../../../checker/report/merged-text.ts";
 import type { CheckOptions, Progress, Result } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { instance, loses, ordered, range, spec, unordered } from "../../../specs/language/index.ts";
 
 interface Design {

@@ -5,8 +5,8 @@ import {
   SIDE_SEARCH_OPTION,
   type SideSearchOptions,
 } from "../../../checker/check/side-searches.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { isAsExpected } from "../../../checker/report/last-line.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { eventually } from "../../../specs/language/index.ts";
 import { buildRequests, MAY_END } from "../engines/merged/requests.ts";
 

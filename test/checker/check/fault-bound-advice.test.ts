@@ -1,7 +1,7 @@
 // The advice after a stop, for an instance with `faultsWithin`.
 import { expect, test } from "vitest";
 import { resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { range } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 import { step } from "../engines/merged/liveness-traps.ts";

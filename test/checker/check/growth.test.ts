@@ -5,9 +5,9 @@ import { findDeadLocals } from "../../../checker/check/growth/dead-locals.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../checker/model/definition/model.ts";
 import { applyAction } from "../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import type { Search } from "../../../checker/search/search.ts";
 import {
   type AnySpec,

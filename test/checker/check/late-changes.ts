@@ -4,8 +4,8 @@
 import { check } from "../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../checker/check/engine.ts";
 import { createTranslator } from "../../../checker/engines/translation/translator.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import type { CheckOptions, Result } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

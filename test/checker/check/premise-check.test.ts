@@ -1,9 +1,9 @@
 // A check in which no premise ever held has tested nothing, whichever engine has run it.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   forEach,
   implies,

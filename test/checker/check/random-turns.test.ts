@@ -4,8 +4,8 @@ import {
   type SideSearchOptions,
 } from "../../../checker/check/side-searches.ts";
 import { check, replay, resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../checker/report/json-output.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { alwaysReachable, range } from "../../../specs/language/index.ts";
 import { buildDesign, step } from "../engines/merged/liveness-traps.ts";
 import { buildReplication } from "../engines/merged/replication.ts";

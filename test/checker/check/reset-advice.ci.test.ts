@@ -1,9 +1,9 @@
 // Users paste the suggested `resetAt`, so a broken design must stay broken with it.
 import { expect, test } from "vitest";
 import { suggestLargeResets } from "../../../checker/check/growth/explain-growth.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   boolean,

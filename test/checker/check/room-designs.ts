@@ -1,5 +1,5 @@
 // Designs that need more messages in flight than the size with which a search starts.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

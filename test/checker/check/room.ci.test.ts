@@ -4,9 +4,9 @@ import { checkWithRoom } from "../../../checker/check/room.ts";
 import { follow } from "../../../checker/follow/follow.ts";
 import { check, replay, resultText, simulate, walk } from "../../../checker/index.ts";
 import { applyRoom } from "../../../checker/model/definition/network-room.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { exportTrace } from "../../../checker/report/formats/export-trace.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { assertBreaks } from "../../../checker/testing/run-assertions.ts";
 import {
   boolean,

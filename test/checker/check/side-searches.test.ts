@@ -4,7 +4,7 @@ import {
   type SideSearchOptions,
 } from "../../../checker/check/side-searches.ts";
 import { check, resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { loses } from "../../../specs/language/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { buildReplication } from "../engines/merged/replication.ts";

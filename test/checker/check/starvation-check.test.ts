@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { check, replay, resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { counter, range } from "../../../specs/language/index.ts";
 import { always, step } from "../engines/merged/liveness-traps.ts";
 import { request } from "../engines/merged/recovery-traps.ts";

@@ -9,9 +9,9 @@ import { Inference } from "../../../checker/conform/hints.ts";
 import { EMPTY_VIEW, Tracker } from "../../../checker/conform/tracker.ts";
 import { argumentsFromJson, stateFromJson } from "../../../checker/model/semantics/json.ts";
 import { findFailedCondition } from "../../../checker/model/semantics/step.ts";
-import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { explainDivergence as formatReasons } from "../../../checker/report/divergence-text.ts";
+import type { PlainState } from "../../../checker/runner/state/plain-state.ts";
 import type { AnySpec, Mutant } from "../../../specs/language/index.ts";
 import { checkQuickly } from "../../support/check-quickly.ts";
 

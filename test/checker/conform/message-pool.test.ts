@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { getFollowedModel, getInitialStates } from "../../../checker/conform/followed-model.ts";
 import { extendPool, listReadings } from "../../../checker/conform/message-pool.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   instance,
   oneOf,

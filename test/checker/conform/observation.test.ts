@@ -29,8 +29,8 @@ import {
   unordered,
   variants,
 } from "../../../checker/index.ts";
-import type { Schema } from "../../../checker/model/schema/schema.ts";
-import { getVariableSchemas } from "../../../checker/model/schema/variables.ts";
+import type { Schema } from "../../../checker/runner/schema/schema.ts";
+import { getVariableSchemas } from "../../../checker/runner/schema/variables.ts";
 
 const Node = ids("node", 3);
 const [one, two, three] = Node.values;

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import type { LogEvent } from "../../../checker/conform/logs/read-log.ts";
 import { instantiate } from "../../../checker/follow/instantiate.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { multiPaxos } from "../../../specs/consensus/multi-paxos/multi-paxos.ts";
 import { paxos } from "../../../specs/consensus/paxos/paxos-learners.ts";
 import { quorumCas } from "../../../specs/replication/quorum-store/quorum-cas.ts";

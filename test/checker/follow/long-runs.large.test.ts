@@ -1,7 +1,7 @@
 // Tests that a run may outgrow the default bounds of a spec of the catalogue several times.
 import { expect, test } from "vitest";
 import { follow } from "../../../checker/follow/follow.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";
 import { generateRaftLog, NODES } from "./long-runs.ts";
 

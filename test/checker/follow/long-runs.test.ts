@@ -7,7 +7,7 @@ import { splitByNode } from "../../../checker/conform/logs/node-logs.ts";
 import type { LogEvent } from "../../../checker/conform/logs/read-log.ts";
 import { follow } from "../../../checker/follow/follow.ts";
 import { instantiate } from "../../../checker/follow/instantiate.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { multiPaxos } from "../../../specs/consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackupOnDisk } from "../../../specs/consensus/primary-backup/primary-backup-on-disk.ts";
 import { raftDisk } from "../../../specs/consensus/raft/raft-disk.ts";

@@ -1,7 +1,7 @@
 // What a report says about a step that a guard refuses: the spec's reason, and the rows that were read.
 import { describe, expect, test } from "vitest";
 import { follow } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { threePhaseCommitRecovery } from "../../../specs/commit/three-phase-commit/three-phase-commit-recovery.ts";
 import { twoPhaseCommitRecovery } from "../../../specs/commit/two-phase-commit/recovery/two-phase-commit-recovery.ts";
 import { multiPaxosNodes } from "../../../specs/consensus/multi-paxos/multi-paxos-nodes.ts";

@@ -4,7 +4,7 @@
 import { describe, expect, test } from "vitest";
 import { replayExactly } from "../../../checker/check/replay.ts";
 import { check, resultText, simulate, walk } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   instance,

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { expect, test } from "vitest";
 import { replayExactly } from "../../../checker/check/replay.ts";
 import { check, resultText, walk } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   database,

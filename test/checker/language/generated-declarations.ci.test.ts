@@ -5,7 +5,7 @@
 // count, or with a twin that does without the declaration.
 import { expect, test } from "vitest";
 import { TUNING_OPTION } from "../../../checker/check/engine.ts";
-import { asSchema, countValues, type Untyped } from "../../../checker/model/schema/schema.ts";
+import { asSchema, countValues, type Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   boolean,

@@ -5,7 +5,7 @@
 // taken out. Each spec has a ghost that records the entries when they were put in, in a form that
 // needs no map, so that its invariant fails if a holder shares a map or mixes up its keys.
 import fc from "fast-check";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import * as language from "../../../specs/language/index.ts";
 
 const {

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { IdNames } from "../../../checker/conform/id-names.ts";
 import { check, conforms, resultText } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { getVariableSchemas } from "../../../checker/model/schema/variables.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
+import { getVariableSchemas } from "../../../checker/runner/schema/variables.ts";
 import {
   database,
   ids,

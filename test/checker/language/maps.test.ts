@@ -1,7 +1,7 @@
 // Maps whose keys or methods could be confused with those of the objects that hold them.
 import { expect, test } from "vitest";
 import { check, follow, simulate } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   ids,
   instance,

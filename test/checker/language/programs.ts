@@ -1,4 +1,4 @@
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { type AnySpec, type Instance, instance, program } from "../../../specs/language/index.ts";
 
 type Callback = (s: Untyped, me: Untyped) => unknown;

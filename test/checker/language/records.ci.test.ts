@@ -3,10 +3,10 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText, simulate } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { InPlaceState } from "../../../checker/model/semantics/in-place-state.ts";
 import { stateToJson } from "../../../checker/model/semantics/json.ts";
 import { applyAction } from "../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
+import { InPlaceState } from "../../../checker/runner/in-place/in-place-state.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   database,

@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { replayExactly } from "../../../checker/check/replay.ts";
 import { createCodec } from "../../../checker/engines/compiled/state/encoding/codec.ts";
 import { check, follow, simulate } from "../../../checker/index.ts";
-import { asSchema, countValues, type Untyped } from "../../../checker/model/schema/schema.ts";
-import { canonicalize, compareValues } from "../../../checker/model/schema/values.ts";
+import { asSchema, countValues, type Untyped } from "../../../checker/runner/schema/schema.ts";
+import { canonicalize, compareValues } from "../../../checker/runner/schema/values.ts";
 import {
   boolean,
   database,

@@ -3,8 +3,9 @@
 // "rx wy|lx" is two transactions, each of which ends with a commit. A statement is a letter and a
 // key: r selects, l selects for update, u updates, w upserts, i inserts and d deletes. The rows x
 // and y start as 0, and z and q do not exist. Transaction n, counted from 1, writes the value n.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+
 import type { CheckOptions } from "../../../checker/result.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   database,

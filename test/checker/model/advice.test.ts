@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { ids, instance, listOf, optional, range, spec } from "../../../specs/language/index.ts";
 
 const Worker: Untyped = ids("worker", 2);

@@ -1,10 +1,10 @@
 // `network.any("A", "B")` takes the messages of several types.
 import { expect, test } from "vitest";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { compareState } from "../../../checker/prove/system/compare.ts";
 import { Explorer } from "../../../checker/prove/system/explorer.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import {
   instance,
   oneOf,

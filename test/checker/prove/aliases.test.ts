@@ -1,8 +1,6 @@
 // An object that passes through a list can come out under a second name. These generated effects
 // edit it through one name and watch the other. Each is refused, or agrees with the reference semantics.
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import { forgetTerms, listCombinations } from "../../../checker/prove/logic/terms.ts";
 import { compareState } from "../../../checker/prove/system/compare.ts";
 import { Explorer } from "../../../checker/prove/system/explorer.ts";
@@ -11,6 +9,8 @@ import {
   TranslationError,
   translate,
 } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   instance,

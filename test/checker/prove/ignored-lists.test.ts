@@ -1,11 +1,11 @@
 // Ignoring a list must not hide what an effect does to the rest of the state.
 import { afterEach, expect, test } from "vitest";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { compareState } from "../../../checker/prove/system/compare.ts";
 import { Explorer } from "../../../checker/prove/system/explorer.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import {
   instance,
   listOf,

@@ -1,7 +1,6 @@
 // Proofs about lists, maps as parameters, and counts of replies. Most tests go straight to the
 // induction for all sizes, because `prove` would stop a false spec earlier, by running it.
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import * as T from "../../../checker/prove/logic/terms.ts";
 import { proofText } from "../../../checker/prove/proof-text.ts";
 import { prove } from "../../../checker/prove/prove.ts";
@@ -9,6 +8,7 @@ import { GeneralInduction } from "../../../checker/prove/search/general-inductio
 import { Solver } from "../../../checker/prove/solver/solver.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
 import { formatLemmas } from "../../../checker/prove/typescript.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   boolean,

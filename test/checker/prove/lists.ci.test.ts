@@ -1,12 +1,12 @@
 // Compares the formulas of generated code on lists with the reference semantics. Each piece is
 // translated with an `atMost` that is a constant, and with one that is a literal.
 import { afterEach, expect, test } from "vitest";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import * as T from "../../../checker/prove/logic/terms.ts";
 import { compareState } from "../../../checker/prove/system/compare.ts";
 import { Explorer } from "../../../checker/prove/system/explorer.ts";
 import { getMalformedCondition, NO_ERRORS } from "../../../checker/prove/system/system.ts";
 import { TranslationError, translate } from "../../../checker/prove/system/translate.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import * as language from "../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";

@@ -7,7 +7,6 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../checker/model/semantics/step.ts";
-import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { compareState } from "../../../checker/prove/system/compare.ts";
@@ -15,6 +14,7 @@ import { catchSpecError, Explorer } from "../../../checker/prove/system/explorer
 import { translateIfPossible } from "../../../checker/prove/system/refusals.ts";
 import type { Step } from "../../../checker/prove/system/system.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import type { PlainState } from "../../../checker/runner/state/plain-state.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import { compileInstance, declareState, expand, RULES } from "./effect-grammar.ts";

@@ -1,6 +1,5 @@
 // Proofs of refinements: what the induction rejects, what is refused, and what the result says.
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { proofText } from "../../../checker/prove/proof-text.ts";
 import { prove } from "../../../checker/prove/prove.ts";
@@ -8,6 +7,7 @@ import { measureRefinement } from "../../../checker/prove/refinement-coverage.ts
 import { GeneralInduction } from "../../../checker/prove/search/general-induction.ts";
 import { Solver } from "../../../checker/prove/solver/solver.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { replicatedLog } from "../../../specs/consensus/replicated-log.ts";
 import {
   type AnySpec,

@@ -2,12 +2,12 @@
 // tests also go straight to the induction for all sizes, on which the verdict rests.
 import { expect, test } from "vitest";
 import { checkTrustingCatalogue as check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { forgetTerms } from "../../../checker/prove/logic/terms.ts";
 import { prove } from "../../../checker/prove/prove.ts";
 import { GeneralInduction } from "../../../checker/prove/search/general-induction.ts";
 import { Solver } from "../../../checker/prove/solver/solver.ts";
 import { TranslationError, translate } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   boolean,

@@ -2,12 +2,12 @@
 import assert from "node:assert";
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { Universe } from "../../../checker/prove/logic/universe.ts";
 import { proofText } from "../../../checker/prove/proof-text.ts";
 import { prove } from "../../../checker/prove/prove.ts";
 import { SizeChecker } from "../../../checker/prove/size-checker.ts";
 import { translate } from "../../../checker/prove/system/translate.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

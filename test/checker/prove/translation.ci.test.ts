@@ -1,10 +1,7 @@
 // Compares the formulas of generated guards with plain JavaScript, in all states. Each guard is
 // translated with a fixed domain of keys, and with one whose size is a constant.
 import { expect, test } from "vitest";
-import { tryPredicate } from "../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { memoizeByObject } from "../../../checker/model/schema/memoize.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
 import * as T from "../../../checker/prove/logic/terms.ts";
 import { getCellKey, type Tables, Universe } from "../../../checker/prove/logic/universe.ts";
 import { Query } from "../../../checker/prove/solver/query.ts";
@@ -12,6 +9,9 @@ import { Solver } from "../../../checker/prove/solver/solver.ts";
 import { Encoding } from "../../../checker/prove/system/encoding.ts";
 import { getThrowCondition, type System } from "../../../checker/prove/system/system.ts";
 import { TranslationError, translate } from "../../../checker/prove/system/translate.ts";
+import { tryPredicate } from "../../../checker/runner/call-spec.ts";
+import { memoizeByObject } from "../../../checker/runner/schema/memoize.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import * as language from "../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../large.ts";
 import {

@@ -1,6 +1,6 @@
 // Specs that hold with three nodes and fail with more.
 import assert from "node:assert";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   equal,

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { check, resultText } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { describeDrops } from "../../../checker/report/page/browser/captions.ts";
 import { buildTraceData, NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { loses } from "../../../specs/language/index.ts";
 import { ASK, buildDesign, NOISE, step } from "../engines/merged/liveness-traps.ts";
 

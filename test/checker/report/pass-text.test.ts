@@ -1,8 +1,8 @@
 // A pass says what holds, what that rests on and its scope, and leaves the rest to `--verbose`.
 import { expect, test } from "vitest";
 import { type CheckOptions, check, type Result, resultText } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { describeConditions } from "../../../checker/report/condition-text.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

@@ -1,7 +1,7 @@
 // Tests what a run does after its storm, and how a stuck one is shortened.
 import { expect, test } from "vitest";
 import { simulate } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { eventuallyAlways, loses, range } from "../../../specs/language/index.ts";
 import {
   ASK,

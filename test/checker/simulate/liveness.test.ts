@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { check, replay, simulate } from "../../../checker/index.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { createPlainContext } from "../../../checker/report/result-text.ts";
 import { formatSimulationResult } from "../../../checker/report/simulation-text.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import type { SimulateResult } from "../../../checker/simulate/simulate-result.ts";
 import {
   alwaysReachable,

@@ -6,9 +6,9 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
-import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
+import type { PlainState } from "../../../checker/runner/state/plain-state.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 interface Step {

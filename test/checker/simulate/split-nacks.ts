@@ -1,6 +1,6 @@
 // A proposer among five acceptors, which starts a higher ballot only after `nacksToRetry` refusals. If
 // two acceptors are down, and the others are split between promises and refusals, it waits forever.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

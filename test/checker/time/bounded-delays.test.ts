@@ -1,8 +1,8 @@
 // Under `assumeProgress`, a step may take as long as the guard of the tick allows.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

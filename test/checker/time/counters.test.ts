@@ -1,6 +1,6 @@
 // Counters in a spec with instants.
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

@@ -1,5 +1,5 @@
 // Generates effects that store records, lists, maps and optionals with instants, and then edit them.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   instance,

@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import { isLarge } from "../../large.ts";
 
 /** Each absolute state must have the same steps and truth values as the relative one that stands for it. */

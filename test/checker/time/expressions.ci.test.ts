@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { searchForAllTime } from "../../../checker/time/all-time.ts";
 import { expectBisimulation } from "./expect-bisimulation.ts";
 import { ACCEPTED, create, REFUSED } from "./uses.ts";

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { checkWithoutAudits } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { searchForAllTime } from "../../../checker/time/all-time.ts";
 import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../large.ts";
 import { expectBisimulation } from "./expect-bisimulation.ts";

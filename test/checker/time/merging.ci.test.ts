@@ -7,8 +7,8 @@ import { check } from "../../../checker/check/check.ts";
 import { SIDE_SEARCH_OPTION } from "../../../checker/check/side-searches.ts";
 import { HiddenModel } from "../../../checker/engines/merged/hidden-model.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { createRelativeInstance } from "../../../checker/time/relative-instance.ts";
 import {
   boolean,

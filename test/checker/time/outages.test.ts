@@ -1,8 +1,8 @@
 // Time waits for a recovery only where the author has bounded the outage.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

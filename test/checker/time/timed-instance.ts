@@ -1,5 +1,5 @@
 // Builds the small specs with instants that the tests of how time passes use.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   type Instance,

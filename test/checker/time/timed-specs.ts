@@ -1,5 +1,5 @@
 // Generates small specs about time. Each can be built with `instant`, or with a range up to a horizon.
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   instance,
   instant,

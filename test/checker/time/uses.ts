@@ -1,7 +1,7 @@
 // Ways to use an instant in JavaScript: those that the checker accepts, and those that it refuses.
 
 import { match, P } from "ts-pattern";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import {
   equal,
   instance,

@@ -8,9 +8,9 @@ import {
   asSchema,
   type NetworkSchema,
   type SetSchema,
-} from "../../../checker/model/schema/schema.ts";
-import { createPlainSet } from "../../../checker/model/state/collections.ts";
-import { createPlainSent } from "../../../checker/model/state/networks.ts";
+} from "../../../checker/runner/schema/schema.ts";
+import { createPlainSet } from "../../../checker/runner/state/collections.ts";
+import { createPlainSent } from "../../../checker/runner/state/networks.ts";
 import {
   createDomainValueEncoder,
   explainQuantifiers,

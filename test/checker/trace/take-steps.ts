@@ -1,6 +1,6 @@
 import type { Model } from "../../../checker/model/definition/model.ts";
 import { applyAction, formatStep, listArguments } from "../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
 import type { RunStep, SpecRun } from "../../../checker/trace/reconstruct-run.ts";
 
 /** A step is the name of an action, and then any part of the text of its arguments. */

@@ -2,10 +2,10 @@
 import type { Model } from "../../../checker/model/definition/model.ts";
 import { stateToJson } from "../../../checker/model/semantics/json.ts";
 import { PropertyEvaluator } from "../../../checker/model/semantics/property-evaluator.ts";
-import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
 import { isObject } from "../../../checker/report/value-text.ts";
 import type { Json, TraceStep } from "../../../checker/result.ts";
+import type { PlainState } from "../../../checker/runner/state/plain-state.ts";
 import { type EnabledStep, listSteps } from "../../../checker/search/enabled-steps.ts";
 import type { SpecRun } from "../../../checker/trace/reconstruct-run.ts";
 import { toNamedStep, Walker } from "../../../checker/trace/walker.ts";

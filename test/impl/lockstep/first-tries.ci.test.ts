@@ -2,7 +2,7 @@
 // without faults of a default check must find them.
 import { expect, test } from "vitest";
 import { conformancePlans } from "../../../checker/cli/conformance-plans.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import { runSetupAsync } from "../../../checker/testing/protocol/plan-run.ts";
 import { PlanRunner } from "../../../checker/testing/protocol/plan-runner.ts";
 import { createThreePhaseCommitPlan } from "../../../impl/commit/three-phase-commit/conformance/three-phase-commit-plan.mapping.ts";

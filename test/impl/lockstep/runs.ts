@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { getFollowedModel } from "../../../checker/conform/followed-model.ts";
-import { memoizeByObject } from "../../../checker/model/schema/memoize.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatDivergence } from "../../../checker/report/divergence-text.ts";
+import { memoizeByObject } from "../../../checker/runner/schema/memoize.ts";
 import { createSwarmSource, type SetupRun } from "../../../checker/testing/protocol/plan-run.ts";
 import { buildSetup } from "../../../checker/testing/protocol/plan-runner.ts";
 import {

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { listInstances } from "../../../checker/loader/exported-instances.ts";
-import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../checker/runner/schema/schema.ts";
 import * as casPaxos from "../../../specs/consensus/cas-paxos/cas-paxos-open.instances.ts";
 import { addChains } from "../../../specs/consensus/cas-paxos/cas-paxos-open.proof.ts";
 import { catalogue } from "../../../specs/index.ts";

@@ -9,10 +9,10 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../checker/model/state/build-state.ts";
-import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
 import { createRandom } from "../../../checker/platform/random.ts";
+import { buildState } from "../../../checker/runner/state/build-state.ts";
+import type { PlainState } from "../../../checker/runner/state/plain-state.ts";
 import { lamportMutex } from "../../../specs/clocks/lamport-mutex/lamport-mutex.ts";
 import {
   casPaxosOpen,

@@ -16,8 +16,8 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import { getStateDecoder } from "../state/encoding/decode.ts";
 import { encodeChanges } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";

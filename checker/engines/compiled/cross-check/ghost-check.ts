@@ -2,16 +2,16 @@
 // another state, it must behave the same. memo/checked-actions.ts enforces this for every step
 // that is taken. The samples also cover ghost values with which an action is never taken.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import type { Schema, Untyped } from "../../../model/schema/schema.ts";
 import {
   applyAction,
   formatStep,
   isActionEnabled,
   listArguments,
 } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
-import { createPlainMap, createPlainRecord } from "../../../model/state/plain-state.ts";
 import { getStateKey } from "../../../model/state/state-key.ts";
+import type { Schema, Untyped } from "../../../runner/schema/schema.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
+import { createPlainMap, createPlainRecord } from "../../../runner/state/plain-state.ts";
 import { createGhostError } from "../memo/checked-actions.ts";
 
 /** A step tried in some state. `after` is the successor, or undefined if the step is disabled. */

@@ -1,18 +1,18 @@
 // Checks on samples that each property gives the same result on a plain state and on its packed
 // form. A property that depends on object identity, such as `a === b` on records, does not.
 
-import { tryPredicate } from "../../../model/call-spec.ts";
 import type { Model, Refinement } from "../../../model/definition/model.ts";
 import {
   listRefinements,
   listStatePredicates,
   listStepPredicates,
 } from "../../../model/definition/model.ts";
-import { buildVariables } from "../../../model/schema/variables.ts";
 import { createNondeterministicPropertyError } from "../../../model/semantics/determinism.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
+import { tryPredicate } from "../../../runner/call-spec.ts";
+import { buildVariables } from "../../../runner/schema/variables.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import { getAccessors } from "../state/accessors/accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";

@@ -22,7 +22,7 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { getStateDecoder } from "../state/encoding/decode.ts";
 import { encodeChanges } from "../state/encoding/encode.ts";

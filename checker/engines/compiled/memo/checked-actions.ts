@@ -4,10 +4,10 @@
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../../../model/definition/model.ts";
-import { checkIdentity, type View, withView } from "../../../model/definition/rival-objects.ts";
-import { runEffect } from "../../../model/effects/run-effect.ts";
-import { getRootLocation } from "../../../model/effects/state-location.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
+import { checkIdentity, type View, withView } from "../../../runner/effects/rival-objects.ts";
+import { runEffect } from "../../../runner/effects/run-effect.ts";
+import { getRootLocation } from "../../../runner/effects/state-location.ts";
 import { GHOST_ACCESS } from "../state/accessors/accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { SpecRuleError, UNCATCHABLE } from "../state/encoding/errors.ts";

@@ -1,7 +1,7 @@
 // Turns the operations that a trace has recorded into those of a leaf, which change the sets and
 // networks of the current state. WebAssembly has its own code for them.
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { getQueryResolver, hasWideMessages } from "../state/accessors/message-query.ts";
 import { PackedQueue } from "../state/accessors/queues.ts";
 import { createSlots, type Slots } from "../state/accessors/slots.ts";

@@ -1,6 +1,6 @@
 // Finds what keeps an action from having a memo, or a small one. `--profile` tells its author.
 import type { ModelAction, Parameter } from "../../../model/definition/model.ts";
-import { countValues } from "../../../model/schema/schema.ts";
+import { countValues } from "../../../runner/schema/schema.ts";
 import { MAX_INSTANCES } from "./action-instances.ts";
 
 /** combined-instances.ts tries every value of a `from` parameter, but a direct run only the offered ones. */

@@ -6,9 +6,9 @@
 // bitset of the state, only the bit of that job is read.
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, ModelAction, Parameter } from "../../../model/definition/model.ts";
-import { indexInDomain } from "../../../model/schema/domain-index.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
+import { indexInDomain } from "../../../runner/schema/domain-index.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import { findBitsetLayout } from "../state/accessors/bitset-accessors.ts";
 import { SpecRuleError } from "../state/encoding/errors.ts";
 import type { BitsetLayout } from "../state/encoding/layout.ts";

@@ -1,8 +1,8 @@
 // Runs effects on the accessors of a packed state, for the compiled and the symbolic engine.
 
 import type { Arguments } from "../../../model/definition/model.ts";
-import { callEffect } from "../../../model/effects/checked-writes.ts";
-import type { Effect, EffectEngine } from "../../../model/effects/run-effect.ts";
+import { callEffect } from "../../../runner/effects/checked-writes.ts";
+import type { Effect, EffectEngine } from "../../../runner/effects/run-effect.ts";
 import {
   discardArrays,
   LOADED_ARRAYS,

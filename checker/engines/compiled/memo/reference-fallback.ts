@@ -5,7 +5,7 @@ import { hasClock, isWaitingForClock } from "../../../model/semantics/clocks.ts"
 import { type CutStep, findCutStep, hasBounds } from "../../../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { isActionEnabled } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import { discardArrays } from "../state/accessors/array-accessors.ts";
 import { createStateDecoder } from "../state/encoding/decode.ts";
 import { SpecRuleError, UNCATCHABLE } from "../state/encoding/errors.ts";

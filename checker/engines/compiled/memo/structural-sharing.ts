@@ -4,9 +4,9 @@
 // Here it never is, and a trace cannot show the comparison. So each new path of a step property is
 // run again, sharing every part that could be unchanged on that path.
 
-import { tryPredicate } from "../../../model/call-spec.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { tryPredicate } from "../../../runner/call-spec.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { getViewLayout } from "../state/accessors/accessors.ts";
 import { type MessageIndex, traceWithIndex } from "../state/accessors/message-index.ts";
 import type { PartLayout } from "../state/encoding/layout.ts";

@@ -1,7 +1,7 @@
 // An invariant, a witness or a bound as a decision diagram, which is consulted before its memo.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import { tryPredicate } from "../../../model/call-spec.ts";
 import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
+import { tryPredicate } from "../../../runner/call-spec.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { BitRead } from "../state/tracer.ts";
 import type { CostMeter } from "./cost-meter.ts";

@@ -6,7 +6,7 @@
 
 import type { Model, Refinement, StepProperty } from "../../../model/definition/model.ts";
 import { RefinementCheck } from "../../../model/semantics/refinement-check.ts";
-import { buildState } from "../../../model/state/build-state.ts";
+import { buildState } from "../../../runner/state/build-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Equivariance, TracedResult } from "../memo/equivariance.ts";
 import type { MemoizedPredicate } from "../memo/memoized-predicates.ts";

@@ -8,7 +8,7 @@
 // `SAVED_COUNTERS` and the part names in `hashModelParts`. Do not change any of them.
 
 import type { Model } from "../../../model/definition/model.ts";
-import { findOverflow } from "../../../model/schema/bounds.ts";
+import { findOverflow } from "../../../runner/schema/bounds.ts";
 import type { Checkpoint, Search } from "../../../search/search.ts";
 import { OutdatedCheckpointError } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";

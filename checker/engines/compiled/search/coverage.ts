@@ -2,9 +2,9 @@
 // and values were never exercised. It is computed from the kernel's counters and stored states.
 
 import type { Model } from "../../../model/definition/model.ts";
-import { formatScalar } from "../../../model/schema/format.ts";
-import { isScalar, type ScalarSchema } from "../../../model/schema/schema.ts";
 import { listLossyNetworks } from "../../../model/state/leaves.ts";
+import { formatScalar } from "../../../runner/schema/format.ts";
+import { isScalar, type ScalarSchema } from "../../../runner/schema/schema.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, PartLayout } from "../state/encoding/layout.ts";

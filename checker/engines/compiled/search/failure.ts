@@ -6,7 +6,7 @@ import { restoreRefinements } from "../../../model/definition/model.ts";
 import { applyOrCut, CutStep } from "../../../model/semantics/overflow.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { isActionEnabled, listArguments } from "../../../model/semantics/step.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { TraceReader } from "./trace-reader.ts";
 

@@ -1,8 +1,8 @@
 // Collects the violations and witnesses that the kernel reports, and keeps the first of each.
 import type { Model } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { PropertyKind } from "../../../result.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import type { Finding } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { KernelListener } from "../kernel/listener.ts";

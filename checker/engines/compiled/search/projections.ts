@@ -1,6 +1,6 @@
 // Counts the stored states as if some parts of the state did not exist.
 import { AT } from "../../../../specs/language/process-metadata.ts";
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import type { ProjectionCounter, StatePart } from "../../../search/search.ts";
 import type { Layout, PartLayout, ValueLayout } from "../state/encoding/layout.ts";
 import { listBitFields } from "../state/encoding/masks.ts";

@@ -1,5 +1,5 @@
 // Decodes the kernel's stored states, and builds traces by following their parent links.
-import type { PlainState } from "../../../model/state/plain-state.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { createStateDecoder, decode } from "../state/encoding/decode.ts";
 import type { Layout } from "../state/encoding/layout.ts";

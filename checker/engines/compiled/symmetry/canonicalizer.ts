@@ -1,6 +1,6 @@
 // Chooses how to compute the representative of a state. The generated sorting canonicalizer is
 // fast but suits only some layouts. The general one handles them all.
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { GeneralCanonicalizer } from "./general-canonicalizer.ts";
 import { SymmetricIds } from "./id-values.ts";

@@ -1,11 +1,11 @@
 // Describes the operations of a leaf so that ids can be swapped in them. Two lists with the same key
 // have the same effect on any contents of their sets and networks.
 
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import { getMessageSchema, type Schema, type Untyped } from "../../../model/schema/schema.ts";
 import { IDENTITY_PERMUTATION } from "../../../model/semantics/permutation.ts";
 import { permuteValue } from "../../../model/semantics/permute.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import { getMessageSchema, type Schema, type Untyped } from "../../../runner/schema/schema.ts";
 import type { DecisionLeaf } from "../memo/decision-tree.ts";
 import type { LeafOperation } from "../memo/leaf-operations.ts";
 import type { Swap } from "./swaps.ts";

@@ -3,7 +3,9 @@
 // A rank is the number that encodes a value in a packed state. A permutation is given as `images`:
 // an array that holds the new number of each id.
 
-import { indexInDomain } from "../../../model/schema/domain-index.ts";
+import type { Permutation } from "../../../model/semantics/permutation.ts";
+import { permuteValue } from "../../../model/semantics/permute.ts";
+import { indexInDomain } from "../../../runner/schema/domain-index.ts";
 import {
   extendsType,
   isAtom,
@@ -12,9 +14,7 @@ import {
   type ScalarSchema,
   type Schema,
   usesDomain,
-} from "../../../model/schema/schema.ts";
-import type { Permutation } from "../../../model/semantics/permutation.ts";
-import { permuteValue } from "../../../model/semantics/permute.ts";
+} from "../../../runner/schema/schema.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import { hashText } from "./hash.ts";
 

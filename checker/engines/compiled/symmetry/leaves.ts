@@ -2,8 +2,8 @@
 // Leaves whose paths differ only in symmetric keys form a group. A permutation moves each leaf to
 // another leaf of its group, and renames the ids inside it.
 
-import { type Endpoint, listChannels } from "../../../model/schema/endpoints.ts";
-import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/schema/schema.ts";
+import { type Endpoint, listChannels } from "../../../runner/schema/endpoints.ts";
+import type { NetworkSchema, ScalarSchema, Schema } from "../../../runner/schema/schema.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
 import { readField, writeField } from "../state/encoding/bit-fields.ts";
 import type { Codec } from "../state/encoding/codec.ts";

@@ -1,7 +1,8 @@
 // Applies a permutation of ids to a packed state. A plan describes the permutation as bit moves
 // and table lookups. This file interprets plans, and sorting-canonicalizer.ts compiles them.
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
+
 import { listOrderings, type Permutation } from "../../../model/semantics/permutation.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import { type BitField, readField } from "../state/encoding/bit-fields.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { SymmetricIds } from "./id-values.ts";

@@ -3,7 +3,6 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { Permutation } from "../../../model/semantics/permutation.ts";
 import { type IdSwap, listAdjacentSwaps } from "../../../model/semantics/permutation.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
 import {
   PlainRefinementSymmetry,
   SharedDomains,
@@ -12,6 +11,7 @@ import {
   createAsymmetricResultError,
   type RefinementSymmetry,
 } from "../../../model/symmetry/symmetry-check.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import type { AbstractSpec } from "../refinement/abstract-spec.ts";
 import { RefinedStep } from "../refinement/refined-step.ts";
 import { decode } from "../state/encoding/decode.ts";

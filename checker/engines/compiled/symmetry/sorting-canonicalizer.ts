@@ -5,7 +5,7 @@
 // columns canonicalizes that domain. For the other domains, the generated code tries each
 // permutation that puts their columns in order, sorts, and keeps the smallest result.
 
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
 import type { SymmetricIds } from "./id-values.ts";
 import { BitsLeaf, type LeafGroup, listFieldBits, listLeafBits, SlotsLeaf } from "./leaves.ts";

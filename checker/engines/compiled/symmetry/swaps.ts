@@ -2,7 +2,6 @@
 
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { getParameterSchema } from "../../../model/definition/model.ts";
-import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import {
   IDENTITY_PERMUTATION,
   listSwaps,
@@ -10,6 +9,7 @@ import {
 } from "../../../model/semantics/permutation.ts";
 import { permuteArguments, permuteValue } from "../../../model/semantics/permute.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
+import type { ScalarSchema } from "../../../runner/schema/schema.ts";
 import { InternedStep } from "../memo/action-instances.ts";
 import type { StepLabel } from "../memo/equivariance.ts";
 import { getMessageIndex, type MessageIndex } from "../state/accessors/message-index.ts";

@@ -12,7 +12,6 @@ import type { Arguments, Model } from "../../../model/definition/model.ts";
 import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/semantics/permutation.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../../../model/semantics/transition-system.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
 import {
   createAsymmetricTraceError,
   type EnabledStep,
@@ -20,6 +19,7 @@ import {
   SymmetryCheck,
 } from "../../../model/symmetry/symmetry-check.ts";
 import { realClock } from "../../../platform/runtime.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import { encode, encodeChanges } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { type Canonicalizer, createCanonicalizer } from "./canonicalizer.ts";

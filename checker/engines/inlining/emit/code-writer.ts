@@ -1,6 +1,6 @@
 // Collects the statements of one inlined function, and compiles them.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { BOTH_STATES } from "../../compiled/state/encoding/words.ts";
 import { compileWith } from "../runtime/compile.ts";
 import { HELPERS } from "../runtime/helpers.ts";

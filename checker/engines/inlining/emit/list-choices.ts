@@ -1,5 +1,5 @@
 import { isInterned } from "../../../../specs/language/types/intern.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
 import { isPlainArray } from "../runtime/twins.ts";
 import type { Emitter } from "./emitter.ts";
 import { findSmallDomain, isTabled } from "./ranks.ts";

@@ -1,6 +1,6 @@
 // Allocates the arrays and objects that a function makes.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
 import { isReservedName } from "../runtime/twins.ts";
 import { type Emitter, requireUnreserved } from "./emitter.ts";
 import { type Computed, isNumeral, isStatic, type Literal, type Value } from "./values.ts";

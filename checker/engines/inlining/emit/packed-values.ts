@@ -1,7 +1,7 @@
 // Reads the fields and members of an immutable value from its rank, without decoding it.
 
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import { isScalar, type Schema } from "../../../model/schema/schema.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import { isScalar, type Schema } from "../../../runner/schema/schema.ts";
 import type { TwinCoder } from "../runtime/coders.ts";
 import { isPrimitiveType } from "../runtime/rank-source.ts";
 import type { Emitter } from "./emitter.ts";

@@ -4,8 +4,8 @@
 //
 // reads the rank of a row, divides it to get that of `term`, and multiplies that again.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import { isScalar, type Schema, type Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import { isScalar, type Schema, type Untyped } from "../../../runner/schema/schema.ts";
 import type { TwinCoder } from "../runtime/coders.ts";
 import { isPrimitiveType, writePrimitiveRank } from "../runtime/rank-source.ts";
 import type { Emitter } from "./emitter.ts";

@@ -1,5 +1,5 @@
 import { isDomain } from "../../../loader/captures/recognize.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import type { TwinCoder } from "../runtime/coders.ts";
 import type { Place } from "../runtime/places.ts";
 

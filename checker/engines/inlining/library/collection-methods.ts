@@ -1,7 +1,7 @@
 // The methods of the sets and networks of the state. They copy what they are given at once, so an
 // effect may go on to change that.
 
-import { findUnknownField } from "../../../model/schema/type-check.ts";
+import { findUnknownField } from "../../../runner/schema/type-check.ts";
 import { choose } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { createArray, toNamed } from "../emit/objects.ts";

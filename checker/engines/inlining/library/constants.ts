@@ -10,7 +10,7 @@ import {
 import { isDomain } from "../../../loader/captures/recognize.ts";
 import { isNative } from "../../../loader/digest/built-ins.ts";
 import { isModule } from "../../../loader/exported-instances.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { refuse } from "../emit/refusals.ts";
 import { type Constant, constant, type Value } from "../emit/values.ts";

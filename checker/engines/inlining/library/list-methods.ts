@@ -1,6 +1,6 @@
 // The methods of a list of the state that need no snapshot of it, or that change it.
 
-import { SEARCH_METHODS } from "../../../model/effects/checked-writes.ts";
+import { SEARCH_METHODS } from "../../../runner/effects/checked-writes.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { toIndex } from "../emit/objects.ts";
 import { growList, readCell, readLength, toElement, writeCell } from "../emit/parts.ts";

@@ -1,6 +1,6 @@
 // Reads and assigns `object[key]`.
 
-import { isArrayMap, isPartialMap, type Untyped } from "../../../model/schema/schema.ts";
+import { isArrayMap, isPartialMap, type Untyped } from "../../../runner/schema/schema.ts";
 import { choose } from "../emit/branches.ts";
 import { type Emitter, requireUnreserved } from "../emit/emitter.ts";
 import { toIndex, toKey } from "../emit/objects.ts";

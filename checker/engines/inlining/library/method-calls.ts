@@ -1,7 +1,7 @@
 // Emits `target.name(...args)`, by the kind of the target.
 
 import { isDomain } from "../../../loader/captures/recognize.ts";
-import { isObject } from "../../../model/effects/checked-writes.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { findListChoice, includesChoice } from "../emit/list-choices.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";

@@ -1,7 +1,7 @@
 // Says how a loop goes through a value: a constant, a part of the state, or an object at run time.
 
 import { isDomain } from "../../../loader/captures/recognize.ts";
-import { hasMissingKeys, isArrayMap } from "../../../model/schema/schema.ts";
+import { hasMissingKeys, isArrayMap } from "../../../runner/schema/schema.ts";
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
 import { readBits, toFlatIndex } from "../emit/bits.ts";
 import type { Emitter } from "../emit/emitter.ts";

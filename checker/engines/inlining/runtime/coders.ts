@@ -1,6 +1,6 @@
 // Converts between twins and the ranks that a packed state stores, and caches the twins.
 
-import type { Schema, Untyped } from "../../../model/schema/schema.ts";
+import type { Schema, Untyped } from "../../../runner/schema/schema.ts";
 import { type BitField, readField, writeField } from "../../compiled/state/encoding/bit-fields.ts";
 import { type Codec, createCodec, isNarrow } from "../../compiled/state/encoding/codec.ts";
 import { CURRENT } from "../../compiled/state/encoding/words.ts";

@@ -1,9 +1,9 @@
 // One set or network of the packed state, with twins as its members. Whatever is not done here is
 // left to the compiled engine's own accessor.
 
-import { areSameItems, isObject } from "../../../model/effects/checked-writes.ts";
-import { addressReply, findChannel } from "../../../model/schema/endpoints.ts";
-import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
+import { areSameItems, isObject } from "../../../runner/effects/checked-writes.ts";
+import { addressReply, findChannel } from "../../../runner/schema/endpoints.ts";
+import type { NetworkSchema, Untyped } from "../../../runner/schema/schema.ts";
 import { createBitsetAccessors } from "../../compiled/state/accessors/bitset-accessors.ts";
 import { createQueuesAccessors } from "../../compiled/state/accessors/queue-accessors.ts";
 import { PackedQueue, type Queue } from "../../compiled/state/accessors/queues.ts";

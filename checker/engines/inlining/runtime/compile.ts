@@ -1,5 +1,5 @@
 // Turns generated text into a function.
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 
 /** Runs statements that can use these names. V8 folds them, because they are declared `const`. */
 export const compileWith = (names: Readonly<Record<string, unknown>>, body: string): Untyped =>

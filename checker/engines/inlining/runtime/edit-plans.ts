@@ -1,7 +1,7 @@
 // Decides which parts of a row an effect gets as editable objects (open-rows.ts). The others stay
 // twins, which cost nothing to read. A wrong guess is safe, because an edit of a twin bails.
 
-import type { Schema } from "../../../model/schema/schema.ts";
+import type { Schema } from "../../../runner/schema/schema.ts";
 import type { TwinCoder, TwinCoders } from "./coders.ts";
 import { isPrimitiveType } from "./rank-source.ts";
 import { getRecordClass, type RecordClass } from "./twins.ts";

@@ -1,8 +1,8 @@
 // Compares the objects of inlined code, as `equal` and `===` compare those of the spec.
 
 import { isInterned } from "../../../../specs/language/types/intern.ts";
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { bail } from "./bail.ts";
 import { EDITABLE, listKeys, SetTwin, SNAPSHOT } from "./twins.ts";
 

@@ -1,6 +1,6 @@
 // The functions that inlined code calls by name.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { BAIL, bail } from "./bail.ts";
 import { areEqual, isSame, matchesQuery } from "./equality.ts";
 import {

@@ -2,8 +2,8 @@
 // receiver first, and bails if that has no such method.
 
 import { findMapShape } from "../../../../specs/language/types/value-map.ts";
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { bail } from "./bail.ts";
 import { hasEqual, isSame, requireIdentity, requireSameType } from "./equality.ts";
 import { addToSet, requireArray, requireKey, requireOwn, requireOwnArray } from "./own-objects.ts";

@@ -14,8 +14,8 @@
 // That fails once two objects stand for one row, as after `s.jobs.push(job)` or `s.jobs.push(own)`.
 // Storing an object therefore *seals* it and its new cell, and an edit of either bails.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import type { BitField } from "../../compiled/state/encoding/bit-fields.ts";
 import { CURRENT } from "../../compiled/state/encoding/words.ts";
 import type { TwinCoder } from "./coders.ts";

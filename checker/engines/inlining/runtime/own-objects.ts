@@ -8,8 +8,8 @@
 // packed state has only a copy. So an effect may change an object only until it has stored it.
 
 import { isInterned } from "../../../../specs/language/types/intern.ts";
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { bail } from "./bail.ts";
 import { requireIdentity } from "./equality.ts";
 import { EDITABLE, isReservedName, isTwin, listContent, SetTwin } from "./twins.ts";

@@ -8,7 +8,7 @@ import {
   isArrayMap,
   type Schema,
   type Untyped,
-} from "../../../model/schema/schema.ts";
+} from "../../../runner/schema/schema.ts";
 import { type BitField, readField, writeField } from "../../compiled/state/encoding/bit-fields.ts";
 import type { PartLayout } from "../../compiled/state/encoding/layout.ts";
 import { computeMasks } from "../../compiled/state/encoding/masks.ts";

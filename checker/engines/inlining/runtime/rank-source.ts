@@ -2,7 +2,7 @@
 // but reads ordinary fields, and leaves the rarer types to that file.
 
 import { getMapShape } from "../../../../specs/language/types/value-map.ts";
-import { isObject } from "../../../model/effects/checked-writes.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
 import {
   isDense,
   isListedLazily,
@@ -10,7 +10,7 @@ import {
   type MapSchema,
   type Schema,
   type VariantsSchema,
-} from "../../../model/schema/schema.ts";
+} from "../../../runner/schema/schema.ts";
 import type { Codec } from "../../compiled/state/encoding/codec.ts";
 import { bail } from "./bail.ts";
 import { compileWith } from "./compile.ts";

@@ -1,7 +1,7 @@
 // Creates the editable copy of a row, and applies edits to it. open-rows.ts has the overview.
 
-import { isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { bail } from "./bail.ts";
 import type { EditPlan, MemberPlan } from "./edit-plans.ts";
 import { noteStored } from "./own-objects.ts";

@@ -1,7 +1,7 @@
 // Generates the code that splits a twin of a wide type into the ranks of its components, as
 // compiled/state/encoding/codec.ts does for its original.
 
-import type { Schema } from "../../../model/schema/schema.ts";
+import type { Schema } from "../../../runner/schema/schema.ts";
 import type { Codec } from "../../compiled/state/encoding/codec.ts";
 import { bail } from "./bail.ts";
 import { compileWith } from "./compile.ts";

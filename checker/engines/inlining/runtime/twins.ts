@@ -1,8 +1,8 @@
 import { types } from "node:util";
 import { isInterned } from "../../../../specs/language/types/intern.ts";
 import { findMapShape } from "../../../../specs/language/types/value-map.ts";
-import { areSameItems, isObject } from "../../../model/effects/checked-writes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { areSameItems, isObject } from "../../../runner/effects/checked-writes.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { bail } from "./bail.ts";
 
 export const SNAPSHOT: object = {};

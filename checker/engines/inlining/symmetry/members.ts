@@ -5,7 +5,7 @@ import {
   type ScalarSchema,
   type Schema,
   type VariantsSchema,
-} from "../../../model/schema/schema.ts";
+} from "../../../runner/schema/schema.ts";
 import type { AccessKind, AccessLog } from "./access-log.ts";
 import { isDomain, isSameType, type ShapeRules } from "./shape-rules.ts";
 import {

@@ -6,7 +6,7 @@ import {
   hasMissingKeys,
   type NetworkSchema,
   type Schema,
-} from "../../../model/schema/schema.ts";
+} from "../../../runner/schema/schema.ts";
 import {
   type Proof,
   readEntry,

@@ -1,6 +1,9 @@
 // Finds the shapes of types and constants, and says which shapes agree with each other.
-import { indexInDomain } from "../../../model/schema/domain-index.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
+
+import { listAdjacentSwaps } from "../../../model/semantics/permutation.ts";
+import { permuteValue } from "../../../model/semantics/permute.ts";
+import { indexInDomain } from "../../../runner/schema/domain-index.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
 import {
   getDeclaredType,
   getMessageSchema,
@@ -12,9 +15,7 @@ import {
   type Untyped,
   usesDomain,
   type VariantsSchema,
-} from "../../../model/schema/schema.ts";
-import { listAdjacentSwaps } from "../../../model/semantics/permutation.ts";
-import { permuteValue } from "../../../model/semantics/permute.ts";
+} from "../../../runner/schema/schema.ts";
 import {
   extendLocation,
   giveUp,

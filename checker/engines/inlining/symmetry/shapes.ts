@@ -1,7 +1,7 @@
 // What the proof of symmetry knows about a value: where it has ids, and whether its order means
 // anything. A shape says how the value changes if the ids of the state and the arguments are swapped.
 import type { Node } from "@babel/types";
-import type { MapSchema, ScalarSchema, Schema, Untyped } from "../../../model/schema/schema.ts";
+import type { MapSchema, ScalarSchema, Schema, Untyped } from "../../../runner/schema/schema.ts";
 
 /**
  * The way from the root of the state to a part of it. A step is the name of a field, "*" for any

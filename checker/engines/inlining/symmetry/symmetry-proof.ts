@@ -23,8 +23,8 @@ import {
   type ModelAction,
   type Parameter,
 } from "../../../model/definition/model.ts";
-import { getMessageSchema } from "../../../model/schema/schema.ts";
-import { getVariableSchemas } from "../../../model/schema/variables.ts";
+import { getMessageSchema } from "../../../runner/schema/schema.ts";
+import { getVariableSchemas } from "../../../runner/schema/variables.ts";
 import { quoteCode } from "../../translation/quote-code.ts";
 import { readList, readMember, requireFit } from "./members.ts";
 import { ShapeRules } from "./shape-rules.ts";

@@ -2,7 +2,7 @@
 // once, whether or not it ever runs. Syntax that is not listed here ends the proof.
 import type { ClosureReader } from "../../../loader/captures/closures.ts";
 import { listAssigned, listChildren, listPatternNames } from "../../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { type AccessKind, AccessLog } from "./access-log.ts";
 import { type Proof, readList, readMember, requireComparable, writeMember } from "./members.ts";
 import { BUILT_INS, callMethod, copyList, readLoop } from "./methods.ts";

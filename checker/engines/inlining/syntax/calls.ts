@@ -3,7 +3,7 @@
 
 import { isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { isNullish, Join } from "../emit/branches.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";

@@ -1,6 +1,6 @@
 // What the files of this folder need of each other. Syntax is recursive, and imports must not be.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { Emitter } from "../emit/emitter.ts";
 import { constant, type Lambda, type Scope, type Value } from "../emit/values.ts";
 

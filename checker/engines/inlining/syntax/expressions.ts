@@ -1,7 +1,7 @@
 // Evaluates expressions. Whatever is not listed here is refused.
 
 import { getMemberName, type Node } from "../../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { choose, toCondition } from "../emit/branches.ts";
 import { isUnnamed, toNamed } from "../emit/objects.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";

@@ -6,7 +6,7 @@ import {
   listPatternNames,
   type Node,
 } from "../../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { Join } from "../emit/branches.ts";
 import type { Code } from "../emit/code-writer.ts";
 import { refuse } from "../emit/refusals.ts";

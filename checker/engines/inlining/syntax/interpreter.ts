@@ -3,8 +3,8 @@
 
 import type { ClosureReader } from "../../../loader/captures/closures.ts";
 import type { Node } from "../../../loader/syntax/nodes.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import type { Facts } from "../emit/facts.ts";
 import { refuse, TooMuchCode, UnsupportedCode } from "../emit/refusals.ts";
 import { type Lambda, type Scope, UNDEFINED, type Value } from "../emit/values.ts";

@@ -1,7 +1,7 @@
 // Evaluates `{ ... }`. It stays a literal as long as its keys are known, and is allocated
 // otherwise.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { requireUnreserved } from "../emit/emitter.ts";
 import { toKey } from "../emit/objects.ts";
 import { refuse } from "../emit/refusals.ts";

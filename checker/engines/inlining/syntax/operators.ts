@@ -1,6 +1,6 @@
 // Emits operators. Twins are ordinary values, so most operators are simply copied.
 
-import { areSameItems, isObject } from "../../../model/effects/checked-writes.ts";
+import { areSameItems, isObject } from "../../../runner/effects/checked-writes.ts";
 import { choose, isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { refuse } from "../emit/refusals.ts";

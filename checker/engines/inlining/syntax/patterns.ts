@@ -1,6 +1,6 @@
 // Declares and assigns variables, members, and patterns such as `{ from, to }`.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { choose, isNullish } from "../emit/branches.ts";
 import { nameFields, toNamed } from "../emit/objects.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";

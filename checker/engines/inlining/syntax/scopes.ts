@@ -2,7 +2,7 @@
 
 import type { ClosureReader, SpecFunction } from "../../../loader/captures/closures.ts";
 import { listAssigned, listDescendants, listPatternNames } from "../../../loader/syntax/nodes.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { refuse } from "../emit/refusals.ts";
 import { constant, type Lambda, type Scope, UNKNOWN, type Value } from "../emit/values.ts";
 

@@ -1,6 +1,6 @@
 // Emits statements. Each function here returns true if its statement never gets to its end.
 
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { type Join, toCondition } from "../emit/branches.ts";
 import type { Code } from "../emit/code-writer.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";

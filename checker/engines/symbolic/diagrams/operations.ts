@@ -3,7 +3,7 @@
 // They recurse once for each level, and a state can have more levels than the call stack has room
 // for. At `MAX_DEPTH` an operation therefore unwinds, solves the deep subproblem from an empty
 // stack, and starts again.
-import { dropStack } from "../../../platform/reused-error.ts";
+import { dropStack } from "../../../runner/effects/reused-error.ts";
 import { type Diagram, ERROR, FALSE, Interruption, NONE, NodeTable, TRUE } from "./node-table.ts";
 
 const UNION = 1;

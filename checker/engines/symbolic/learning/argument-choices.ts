@@ -1,8 +1,8 @@
 // Lists the choices of arguments for an action. Each is learned as a function of its own.
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, ModelAction, ParameterSource } from "../../../model/definition/model.ts";
-import { indexInDomain } from "../../../model/schema/domain-index.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import { indexInDomain } from "../../../runner/schema/domain-index.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { PackedQueue } from "../../compiled/state/accessors/queues.ts";
 import { createSlots } from "../../compiled/state/accessors/slots.ts";
 import { SpecRuleError } from "../../compiled/state/encoding/errors.ts";

@@ -19,10 +19,10 @@
 // forks the run into a path for 0 and one for 1 (path-explorer.ts), so they read as few as they
 // can.
 
-import { addressReply, listClearedQueries } from "../../../model/schema/endpoints.ts";
-import { memoizeByObject } from "../../../model/schema/memoize.ts";
-import type { NetworkSchema, SetSchema, Untyped } from "../../../model/schema/schema.ts";
-import { findMissingField } from "../../../model/schema/type-check.ts";
+import { addressReply, listClearedQueries } from "../../../runner/schema/endpoints.ts";
+import { memoizeByObject } from "../../../runner/schema/memoize.ts";
+import type { NetworkSchema, SetSchema, Untyped } from "../../../runner/schema/schema.ts";
+import { findMissingField } from "../../../runner/schema/type-check.ts";
 import { compileQueryKey } from "../../compiled/state/accessors/bitset-accessors.ts";
 import { getQueryCompiler } from "../../compiled/state/accessors/query-compiler.ts";
 import { wrapCollection } from "../../compiled/state/accessors/strict-objects.ts";

@@ -1,11 +1,11 @@
 // Runs an effect on the current path, with the checks that the other engines make: it must not
 // depend on a ghost, or on the identity of an object.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { checkIdentity, type View, withView } from "../../../model/definition/rival-objects.ts";
-import { type Effect, runEffect } from "../../../model/effects/run-effect.ts";
-import { getRootLocation } from "../../../model/effects/state-location.ts";
-import type { Schema } from "../../../model/schema/schema.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
+import { checkIdentity, type View, withView } from "../../../runner/effects/rival-objects.ts";
+import { type Effect, runEffect } from "../../../runner/effects/run-effect.ts";
+import { getRootLocation } from "../../../runner/effects/state-location.ts";
+import type { Schema } from "../../../runner/schema/schema.ts";
 import { createGhostError } from "../../compiled/memo/checked-actions.ts";
 import { PackedEffectEngine } from "../../compiled/memo/packed-effects.ts";
 import { discardArrays } from "../../compiled/state/accessors/array-accessors.ts";

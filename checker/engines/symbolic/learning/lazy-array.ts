@@ -1,6 +1,6 @@
 // The array that `where` and `filter` return while quantifiers are merged. Listing its elements takes
 // a path for each possible content, so `length`, `every`, `some`, `filter` and `includes` do without.
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 
 type Test = (value: unknown) => boolean;
 

@@ -8,7 +8,7 @@ import {
 import type { AnySpec } from "../../../../specs/language/spec.ts";
 import type { ClosureReader, SpecFunction } from "../../../loader/captures/closures.ts";
 import type { ModelAction } from "../../../model/definition/model.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { TRUE } from "../diagrams/node-table.ts";
 import { toLeaf } from "./quantifiers.ts";
 import type { SymbolicState } from "./symbolic-state.ts";

@@ -8,7 +8,7 @@
 
 import type { ClosureReader, SpecFunction } from "../../../loader/captures/closures.ts";
 import { isModule } from "../../../loader/exported-instances.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { isStateAccessor } from "../../compiled/state/accessors/strict-objects.ts";
 import { type Diagram, ERROR, FALSE, NONE, TRUE } from "../diagrams/node-table.ts";
 import { listNodes } from "../diagrams/traversal.ts";

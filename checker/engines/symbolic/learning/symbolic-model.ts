@@ -17,8 +17,8 @@ import type {
 import { DEADLOCK } from "../../../model/definition/properties.ts";
 import { isProgress, mayBeProgress } from "../../../model/semantics/progress.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
-import { buildState } from "../../../model/state/build-state.ts";
 import { listLossyNetworks } from "../../../model/state/leaves.ts";
+import { buildState } from "../../../runner/state/build-state.ts";
 import { type Diagram, FALSE, NONE, TRUE } from "../diagrams/node-table.ts";
 import { Diagrams } from "../diagrams/operations.ts";
 import { listNodes, type StateBits } from "../diagrams/traversal.ts";

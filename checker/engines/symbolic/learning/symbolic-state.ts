@@ -2,7 +2,7 @@
 // compiled engine's accessors, over stores that turn each read and write into bits of the path.
 import { setQuantifierEvaluator } from "../../../../specs/language/quantify.ts";
 import type { SpecFunction } from "../../../loader/captures/closures.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 import { getAccessors } from "../../compiled/state/accessors/accessors.ts";
 import { discardArrays } from "../../compiled/state/accessors/array-accessors.ts";
 import type { PartLayout } from "../../compiled/state/encoding/layout.ts";

@@ -12,7 +12,7 @@ import { readHidden } from "../../../loader/captures/inspector.ts";
 import { isDomain, isNamingHelper } from "../../../loader/captures/recognize.ts";
 import { isNative, listBuiltIns } from "../../../loader/digest/built-ins.ts";
 import { isModule } from "../../../loader/exported-instances.ts";
-import type { Untyped } from "../../../model/schema/schema.ts";
+import type { Untyped } from "../../../runner/schema/schema.ts";
 
 const isObject = (value: unknown): value is object => Object(value) === value;
 

@@ -4,14 +4,14 @@
 // network gets bits for each possible member instead of sorted slots, so that a step that adds one
 // member touches few bits.
 import type { Model } from "../../../model/definition/model.ts";
-import { listChannels } from "../../../model/schema/endpoints.ts";
+import { listChannels } from "../../../runner/schema/endpoints.ts";
 import {
   isScalar,
   type ScalarSchema,
   type Schema,
   type Untyped,
-} from "../../../model/schema/schema.ts";
-import type { PlainState } from "../../../model/state/plain-state.ts";
+} from "../../../runner/schema/schema.ts";
+import type { PlainState } from "../../../runner/state/plain-state.ts";
 import {
   type BitField,
   bitsNeeded,

@@ -10,7 +10,7 @@ import {
   scenarioText,
 } from "../../../../checker/async/index.ts";
 import { renderScenarioPage } from "../../../../checker/async/report/scenario-page.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

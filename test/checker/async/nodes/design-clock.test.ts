@@ -1,7 +1,7 @@
 // A server grants a lease with a real timestamp, and its holder writes while the lease lasts.
 import { expect, test } from "vitest";
 import { type ExploreOptions, scenario, scenarioText } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   instant,

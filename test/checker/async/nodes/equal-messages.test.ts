@@ -1,7 +1,7 @@
 // A client asks a server twice to count a visit. Both requests are equal, and so are both replies.
 import { describe, expect, test } from "vitest";
 import { scenario, scenarioText } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   duplicates,
   loses,

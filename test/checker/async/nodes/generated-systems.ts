@@ -8,8 +8,8 @@ import {
   type ScenarioDefinition,
   scenario,
 } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { createRandom } from "../../../../checker/platform/random.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   crashes,

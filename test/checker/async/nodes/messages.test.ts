@@ -8,7 +8,7 @@ import {
   scenario,
   scenarioText,
 } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { loses, mapOf, ordered, range, record, spec } from "../../../../specs/language/index.ts";
 import { exploreWithoutShrinking } from "./find-failure.ts";
 

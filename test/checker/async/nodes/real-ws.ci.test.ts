@@ -8,7 +8,7 @@ import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { explore, scenarioText } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { blocksOf } from "../../../docs/pages.ts";
 
 type Side = "client" | "server";

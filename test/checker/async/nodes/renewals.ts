@@ -6,7 +6,7 @@ import {
   type ScenarioResult,
   scenario,
 } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   duplicates,
   instant,

@@ -9,7 +9,7 @@ import {
   scenario,
   scenarioText,
 } from "../../../../checker/async/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   duplicates,
   ids,

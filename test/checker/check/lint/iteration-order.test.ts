@@ -7,9 +7,9 @@ import { check } from "../../../../checker/index.ts";
 import { getOrderDependencies } from "../../../../checker/model/audit/order-audit.ts";
 import { getAudit } from "../../../../checker/model/audit/spec-audit.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import { parseWarning } from "../../../../checker/source/accepted-warnings.ts";
 import {
   type AnySpec,

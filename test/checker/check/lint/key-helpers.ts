@@ -1,5 +1,5 @@
 // Helpers that their spec picks by a computed name, so that only the audit can see what they do.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { equal } from "../../../../specs/language/index.ts";
 
 const { entries } = Object;

@@ -7,8 +7,8 @@ import {
   isActionEnabled,
   listArguments,
 } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import type { Json } from "../../../../checker/result.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
 /** Returns the events of a random run, each with the whole state after it. */

@@ -11,9 +11,9 @@ import type { Job, JobResult } from "../../../../checker/engines/cluster/jobs.ts
 import { ParquetStore } from "../../../../checker/engines/cluster/store.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 import { runSearch, type SearchOutcome } from "../../../../checker/search/run-search.ts";
 import type { SearchSummary } from "../../../../checker/search/search.ts";
 import { BATCHED, TUNINGS } from "../compiled/summary.ts";

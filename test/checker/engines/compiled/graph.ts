@@ -25,12 +25,12 @@ import { applyOrCut, CutStep } from "../../../../checker/model/semantics/overflo
 import { PropertyEvaluator } from "../../../../checker/model/semantics/property-evaluator.ts";
 import { isActionEnabled, listArguments } from "../../../../checker/model/semantics/step.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
 import {
   getStateKey,
   getValueKey,
   hashStateKeys,
 } from "../../../../checker/model/state/state-key.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 
 /**
  * A summary of a graph. Its hashes ignore order, but count duplicates and steps that change

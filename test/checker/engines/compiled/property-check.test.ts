@@ -7,7 +7,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   eventually,
   ids,

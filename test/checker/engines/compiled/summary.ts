@@ -4,8 +4,8 @@ import { createCompiledSearch } from "../../../../checker/engines/compiled/compi
 import type { Tuning } from "../../../../checker/engines/compiled/kernel/tuning.ts";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
 import { getStateKey, hashStateKeys } from "../../../../checker/model/state/state-key.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 
 export const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };

@@ -7,7 +7,7 @@
 //     }
 //
 // A guard returns a boolean or throws. It may write to its own variables, also inside an operand.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { equal } from "../../../../specs/language/index.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { LEAVES, RULES, type Rules, type Sort } from "./guard-rules.ts";

@@ -1,5 +1,5 @@
 // The states that generated guards read. Each has a number `a`, and a variable `v` of some type.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   listOf,

@@ -1,8 +1,8 @@
 // The symbolic engine rewrites the arithmetic of guards, and merges their quantifiers. This starts it
 // in all states, and compares how often each generated guard is true with plain JavaScript.
 import { expect, test } from "vitest";
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { instance, range, spec } from "../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";

@@ -8,9 +8,9 @@ import {
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { memoizeByObject } from "../../../../checker/model/schema/memoize.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
+import { memoizeByObject } from "../../../../checker/runner/schema/memoize.ts";
 import { instance, spec } from "../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { compileGuard, compileProperty, generateGuards } from "./guard-grammar.ts";

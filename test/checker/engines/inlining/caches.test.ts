@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { TwinCoders } from "../../../../checker/engines/inlining/runtime/coders.ts";
-import { asSchema } from "../../../../checker/model/schema/schema.ts";
+import { asSchema } from "../../../../checker/runner/schema/schema.ts";
 import { range, record } from "../../../../specs/language/index.ts";
 
 const Row = asSchema(record({ n: range(0, 1_999) }));

@@ -5,10 +5,11 @@
 // spec compare their own with it:
 //
 //     effect: (holder) => { holder.out = equal(cell(holder), RESULTS[holder.sample]); }
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
+
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { COLLECTION_KIND } from "../../../../specs/language/equal.ts";
 import {
   type AnySpec,

@@ -1,6 +1,6 @@
 // Compares one hand-written effect with its inlined code.
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { type AnySpec, instance, spec } from "../../../../specs/language/index.ts";
 import { Comparison } from "./comparison.ts";
 

@@ -1,7 +1,7 @@
 // Makes a spec of generated functions, and compares each of them with its inlined code.
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { type AnySpec, instance, spec } from "../../../../specs/language/index.ts";
 import { Comparison, type Outcome } from "./comparison.ts";
 import { compileFunction, type GeneratedFunction } from "./spec-grammar.ts";

@@ -22,18 +22,18 @@ import {
   MAX_WORDS,
 } from "../../../../checker/engines/compiled/state/encoding/words.ts";
 import { createInlining } from "../../../../checker/engines/inlining/inliner.ts";
-import { evaluatePredicate } from "../../../../checker/model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   applyAction,
   findFailedCondition,
   formatStep,
   listArguments,
 } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
-import { recordLosses } from "../../../../checker/model/state/networks.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { evaluatePredicate } from "../../../../checker/runner/call-spec.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
+import { recordLosses } from "../../../../checker/runner/state/networks.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 import { show } from "../members/cells.ts";
 
 export interface Outcome {

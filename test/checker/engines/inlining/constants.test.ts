@@ -1,6 +1,6 @@
 // What inlined code takes from outside the state: captured variables, constants and library functions.
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

@@ -5,7 +5,7 @@ import * as babel from "@babel/types";
 import { expect, test } from "vitest";
 import { getMemberName, listDescendants } from "../../../../checker/loader/syntax/nodes.ts";
 import { parseFunction } from "../../../../checker/loader/syntax/parse.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { buildGeneratedModel } from "./compare-functions.ts";
 import { Comparison } from "./comparison.ts";

@@ -6,7 +6,7 @@ import { createInlining } from "../../../../checker/engines/inlining/inliner.ts"
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { applyRoom } from "../../../../checker/model/definition/network-room.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { createRelativeInstance } from "../../../../checker/time/relative-instance.ts";
 import {
   type AnySpec,

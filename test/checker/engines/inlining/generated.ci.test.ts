@@ -2,8 +2,8 @@
 // functions. comparison.ts says what must agree, and coverage.test.ts that the generators are complete.
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { memoizeByObject } from "../../../../checker/model/schema/memoize.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { memoizeByObject } from "../../../../checker/runner/schema/memoize.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { instance, spec } from "../../../../specs/language/index.ts";
 import { isLarge, listSeeds, seedCount } from "../../../large.ts";
 import { sampleEvenly } from "../../../support/sample-evenly.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

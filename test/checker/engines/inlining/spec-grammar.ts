@@ -4,7 +4,7 @@
 //     { params: { node0: Node }, effect: (s, { node0 }) => { s.node[node0].log.unshift(s.maybe); } }
 //
 // Many of them are mistakes in some states, as this one is where `s.maybe` is null.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   ALIASES,
   LEAVES,

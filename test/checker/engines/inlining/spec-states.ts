@@ -1,6 +1,6 @@
 // The variables that generated specs have, their sample states, and what their functions capture.
 
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { copyLiteral } from "../../../../specs/language/copy-literal.ts";
 import {
   boolean,

@@ -3,8 +3,8 @@
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { rejectStoppedSteps } from "../../../../checker/model/semantics/stopped-steps.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   ids,
   instance,

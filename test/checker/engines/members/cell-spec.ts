@@ -7,7 +7,7 @@
 //
 // None of them reads which sample it has. So a memo that misses a read gives another sample's result.
 
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   ghost,

@@ -1,5 +1,5 @@
 // A cell is a use of a member at some time: by itself, or before, during or after a write.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { equal, range } from "../../../../specs/language/index.ts";
 import type { Kind } from "./kinds.ts";
 import { FAMILIES } from "./members.ts";

@@ -1,6 +1,6 @@
 // The kinds of values: each container, with elements that select each of its encodings, in each of
 // the places in which a state can hold it.
-import type { Schema, Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Schema, Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

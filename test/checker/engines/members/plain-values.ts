@@ -1,6 +1,6 @@
 // The values of the language in plain JavaScript, as the manual describes them. The engines share
 // much of their code for sets and maps, so they cannot check each other there.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { show } from "./cells.ts";
 import type { Kind } from "./kinds.ts";
 

@@ -1,12 +1,13 @@
 // `follow` and conformance checks edit one state in place, with drafts of their own. They have no
 // search, so this takes all steps of a spec whose states form a tree.
-import { evaluatePredicate } from "../../../../checker/model/call-spec.ts";
+
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
 import { isActionEnabled, listArguments } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { evaluatePredicate } from "../../../../checker/runner/call-spec.ts";
+import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 
 /** Each step is undone before the next, so a write that the log has missed shows there. */
 const listSuccessors = (model: Model, start: PlainState): PlainState[] => {

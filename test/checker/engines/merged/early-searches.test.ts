@@ -5,10 +5,10 @@ import { addRecoveryProgress } from "../../../../checker/check/recovery-progress
 import { MergedSearch } from "../../../../checker/engines/merged/merged-search.ts";
 import { check, replay, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { listMergedNotices } from "../../../../checker/report/merged-text.ts";
 import { formatProgress } from "../../../../checker/report/progress-text.ts";
 import type { Progress } from "../../../../checker/result.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildProgress } from "../../../../checker/search/run-search.ts";
 import { eventuallyAlways, infinitelyOften, range } from "../../../../specs/language/index.ts";
 import { always, step } from "./liveness-traps.ts";

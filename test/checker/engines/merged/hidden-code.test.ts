@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   equal,
   implies,

@@ -1,6 +1,6 @@
 // Two proposers ask acceptors for promises, and then for a decision. One that is refused tries again with a higher
 // ballot. If it does so at once, the two can duel forever, so only a limit lets such a design decide.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

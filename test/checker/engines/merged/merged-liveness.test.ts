@@ -3,7 +3,7 @@ import { LoopRules } from "../../../../checker/engines/merged/loop-rules.ts";
 import { MergedSearch } from "../../../../checker/engines/merged/merged-search.ts";
 import { check, checkMutant, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { specMatchers } from "../../../../checker/testing/assertions.ts";
 import {
   alwaysReachable,

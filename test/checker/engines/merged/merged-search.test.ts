@@ -4,8 +4,8 @@ import { MessageSets } from "../../../../checker/engines/merged/message-sets.ts"
 import { findRefusal } from "../../../../checker/engines/merged/refusals.ts";
 import { check, replay, resultText } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../../checker/report/json-output.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { runSearch } from "../../../../checker/search/run-search.ts";
 import { instance, loses, range, spec } from "../../../../specs/language/index.ts";
 import { formatVerbose } from "../../../support/result-details.ts";

@@ -1,6 +1,6 @@
 // Generates elections of two nodes from tables of rules. Each starts as a correct election, and gets a few random
 // changes, of which some apply only beyond `faultsWithin`. Some then get requests, or a limit on their attempts.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   eventually,
   eventuallyAlways,

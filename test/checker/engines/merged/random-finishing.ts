@@ -1,5 +1,5 @@
 // Generates small protocols of two nodes, which may or may not be able to finish from every state.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   instance,
   loses,

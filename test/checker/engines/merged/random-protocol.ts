@@ -1,5 +1,5 @@
 // Generates small protocols that use every operation of the three kinds of network.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   duplicates,
   ghost,

@@ -1,6 +1,6 @@
 // Small designs in a broken and a correct form, whose faults end in term 1. Each broken one would pass if the
 // proof of recovery took one tempting shortcut, which its key names.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

@@ -1,6 +1,6 @@
 // A primary resends its latest write to three replicas over a lossy network. It has a few hundred merged
 // states, and millions of real ones.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   eventually,
   ids,

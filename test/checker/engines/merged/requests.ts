@@ -1,6 +1,6 @@
 // A small protocol for tests to vary: process 0 sends the requests 1 and 2, and process 1 stores each.
 
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { instance, ordered, range, spec, unordered } from "../../../../specs/language/index.ts";
 
 export const Process = range(0, 1);

@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { check, follow, replay, resultText, walk } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   duplicates,
   ids,

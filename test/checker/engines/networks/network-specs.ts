@@ -1,5 +1,5 @@
 // Generates specs that have all three kinds of network, a limited set, and a network in a ghost.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   ghost,

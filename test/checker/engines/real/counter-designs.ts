@@ -1,5 +1,5 @@
 // Small designs with a number that has no end, each in a correct and a broken form.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   counter,

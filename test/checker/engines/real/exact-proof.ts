@@ -1,6 +1,6 @@
 import { BeyondBounds } from "../../../../checker/engines/real/beyond-bounds.ts";
-import { ignoreSpecErrors } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { ignoreSpecErrors } from "../../../../checker/runner/call-spec.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
 /** Whether the exact search beyond the bound proves the first goal by itself. */

@@ -1,7 +1,7 @@
 // Random specs of loosely coupled processes, which partial order reduction can reduce. Each has few
 // properties, because one would hide the next.
 import fc from "fast-check";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   type Instance,

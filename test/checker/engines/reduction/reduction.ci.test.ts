@@ -9,10 +9,10 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { realClock } from "../../../../checker/platform/runtime.ts";
 import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   eventually,

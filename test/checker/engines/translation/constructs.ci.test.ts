@@ -9,9 +9,9 @@ import { createStateDecoder } from "../../../../checker/engines/compiled/state/e
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { createRandom } from "../../../../checker/platform/random.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
 import {
   instance,
   mapOf,

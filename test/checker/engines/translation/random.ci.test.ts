@@ -13,13 +13,13 @@ import { createStateDecoder } from "../../../../checker/engines/compiled/state/e
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { createTranslator } from "../../../../checker/engines/translation/translator.ts";
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { listPermutations } from "../../../../checker/model/semantics/permutation.ts";
 import { permuteArguments, permuteState } from "../../../../checker/model/semantics/permute.ts";
 import { isActionEnabled } from "../../../../checker/model/semantics/step.ts";
 import { createRandom, type Random } from "../../../../checker/platform/random.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { isLarge, listSeeds, listSeedsUntil, seedCount } from "../../../large.ts";
 import {

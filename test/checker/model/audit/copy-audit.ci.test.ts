@@ -4,8 +4,8 @@ import { deserialize, serialize } from "node:v8";
 import { produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check, replay, simulate } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { cloneState } from "../../../../checker/model/structured-clone.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { cloneState } from "../../../../checker/runner/structured-clone.ts";
 import { findUserFrame } from "../../../../checker/source/error-location.ts";
 import {
   boolean,

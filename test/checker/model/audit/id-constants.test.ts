@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { expect, test } from "vitest";
 import { check, walk } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

@@ -7,11 +7,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
 import { getAudit } from "../../../../checker/model/audit/spec-audit.ts";
-import { tryPredicate } from "../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import { tryPredicate } from "../../../../checker/runner/call-spec.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { equal, instance, listOf, range, record, spec } from "../../../../specs/language/index.ts";
 
 /** `held` is a row of the list, and `batch` has its first two. */

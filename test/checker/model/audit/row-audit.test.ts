@@ -5,7 +5,7 @@ import { produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/index.ts";
 import { getConfusedRows } from "../../../../checker/model/audit/row-audit.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

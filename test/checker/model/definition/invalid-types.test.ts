@@ -4,7 +4,7 @@
 // the actions, and `parts.more` sets any other member. `P` is a domain of two ids.
 
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ghost,

@@ -1,5 +1,5 @@
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { ids, instance, range, spec, unordered } from "../../../../specs/language/index.ts";
 
 export const P = ids("p", 2);

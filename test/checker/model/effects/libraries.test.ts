@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withCopyingLibraries } from "../../../../checker/model/effects/libraries.ts";
+import { withCopyingLibraries } from "../../../../checker/runner/effects/libraries.ts";
 import { runWithWatchdog } from "../../../../checker/search/watchdog.ts";
 
 test("structuredClone is restored after the watchdog ends an effect", () => {

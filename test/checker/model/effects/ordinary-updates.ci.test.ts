@@ -3,10 +3,10 @@
 import { Immer, produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
+import { EffectWatch } from "../../../../checker/model/audit/effect-watch.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { EffectWatch } from "../../../../checker/model/effects/effect-watch.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   ids,

@@ -3,9 +3,9 @@
 import { expect } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   equal,

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { getDomainValue, indexInDomain } from "../../../../checker/model/schema/domain-index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { countValues } from "../../../../checker/model/schema/schema.ts";
-import { createNumbering } from "../../../../checker/model/schema/value-numbering.ts";
+import { getDomainValue, indexInDomain } from "../../../../checker/runner/schema/domain-index.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { countValues } from "../../../../checker/runner/schema/schema.ts";
+import { createNumbering } from "../../../../checker/runner/schema/value-numbering.ts";
 import {
   boolean,
   ids,

@@ -3,9 +3,13 @@
 
 import { isDraftable } from "immer";
 import { describe, expect, test } from "vitest";
-import { asSchema } from "../../../../checker/model/schema/schema.ts";
-import { findTypeMismatch } from "../../../../checker/model/schema/type-check.ts";
-import { canonicalize, compareValues, isValueOf } from "../../../../checker/model/schema/values.ts";
+import { asSchema } from "../../../../checker/runner/schema/schema.ts";
+import { findTypeMismatch } from "../../../../checker/runner/schema/type-check.ts";
+import {
+  canonicalize,
+  compareValues,
+  isValueOf,
+} from "../../../../checker/runner/schema/values.ts";
 import {
   boolean,
   ids,

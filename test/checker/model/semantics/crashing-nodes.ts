@@ -2,7 +2,7 @@
 import { produce } from "immer";
 import { expect, test } from "vitest";
 import { type CheckOptions, check } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   crashes,

@@ -10,10 +10,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
 import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   equal,
   instance,

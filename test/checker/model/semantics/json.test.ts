@@ -3,10 +3,10 @@
 // and p2.
 
 import { describe, expect, test } from "vitest";
-import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { stateFromJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { getStateKey, hashStateKeys } from "../../../../checker/model/state/state-key.ts";
+import { asSchema } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   ghost,

@@ -4,9 +4,9 @@
 
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { listArguments } from "../../../../checker/model/semantics/step.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

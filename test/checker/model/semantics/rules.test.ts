@@ -7,8 +7,8 @@
 // network, a Vote of term 1.
 
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { assertDeterministicStep } from "../../../../checker/model/semantics/determinism.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { type ActionFunction, getErrorMessage, prepareStep } from "./sample-step.ts";
 
 describe("an invalid effect throws an error that names the step and the problem", () => {

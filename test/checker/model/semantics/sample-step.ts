@@ -1,11 +1,11 @@
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   applyAction,
   isActionEnabled,
   listArguments,
 } from "../../../../checker/model/semantics/step.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

@@ -6,11 +6,11 @@
 // network, a Vote of term 1.
 
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { asSchema } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import { type ActionFunction, init, prepareStep, state } from "./sample-step.ts";
 
 const applyEffect = (effect: ActionFunction): Untyped => prepareStep(effect).take();

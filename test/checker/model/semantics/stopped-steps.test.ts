@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { check, replay, simulate } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   crashes,
   instance,

@@ -2,16 +2,16 @@
 
 import { expect } from "vitest";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { isCausedByBound } from "../../../../checker/model/schema/bounds.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
 import {
   applyAction,
   isActionEnabled,
   listArguments,
 } from "../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
+import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import { isCausedByBound } from "../../../../checker/runner/schema/bounds.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 

@@ -8,13 +8,13 @@ import {
   asSchema,
   type NetworkSchema,
   type SetSchema,
-} from "../../../../checker/model/schema/schema.ts";
-import { createPlainSet } from "../../../../checker/model/state/collections.ts";
+} from "../../../../checker/runner/schema/schema.ts";
+import { createPlainSet } from "../../../../checker/runner/state/collections.ts";
 import {
   createPlainBag,
   createPlainChannels,
   createPlainSent,
-} from "../../../../checker/model/state/networks.ts";
+} from "../../../../checker/runner/state/networks.ts";
 import {
   ids,
   oneOf,

@@ -4,10 +4,10 @@
 
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { findInitialState } from "../../../../checker/model/state/find-initial.ts";
 import { createInitMatcher } from "../../../../checker/model/state/init-matcher.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   instance,

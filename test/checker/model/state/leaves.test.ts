@@ -3,9 +3,9 @@
 // value].
 
 import { expect, test } from "vitest";
-import { asSchema } from "../../../../checker/model/schema/schema.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { isEnumeration, listLeaves } from "../../../../checker/model/state/leaves.ts";
+import { asSchema } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   ids,

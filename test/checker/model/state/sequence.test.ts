@@ -12,7 +12,7 @@ import {
   listItems,
   removeItem,
   type Sequence,
-} from "../../../../checker/model/state/sequence.ts";
+} from "../../../../checker/runner/state/sequence.ts";
 
 const isBalanced = (node: Sequence<number>): boolean =>
   node === undefined ||

@@ -6,17 +6,17 @@
 
 import assert from "node:assert/strict";
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { createPlainSet } from "../../../../checker/model/state/collections.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { createPlainSet } from "../../../../checker/runner/state/collections.ts";
 import {
   createPlainBag,
   createPlainChannels,
   createPlainSent,
-} from "../../../../checker/model/state/networks.ts";
+} from "../../../../checker/runner/state/networks.ts";
 import {
   toPlainCollection,
   toTreeCollection,
-} from "../../../../checker/model/state/tree-collections.ts";
+} from "../../../../checker/runner/state/tree-collections.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import {
   optional,

@@ -1,6 +1,6 @@
 // The ids that a symmetry error names must make a difference in the trace that is printed with it.
 import { expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { ids, instance, mapOf, oneOf, spec } from "../../../../specs/language/index.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 

@@ -28,9 +28,9 @@ import {
 } from "../../../../checker/model/semantics/permutation.ts";
 import { permuteState } from "../../../../checker/model/semantics/permute.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
-import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
+import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 import { isLarge, seedCount } from "../../../large.ts";
 import { checkQuickly } from "../../../support/check-quickly.ts";
 import { instanceOf, type Plan, plans, plansByKind } from "./random-specs.ts";

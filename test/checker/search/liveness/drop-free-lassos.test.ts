@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { ExploredGraph } from "../../../../checker/search/liveness/explored-graph.ts";
 import { DropFreeLassos } from "../../../../checker/search/liveness/full-networks.ts";
 import { findLasso, type Lasso } from "../../../../checker/search/liveness/lasso.ts";

@@ -9,8 +9,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replayExactly } from "../../../../checker/check/replay.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

@@ -1,9 +1,9 @@
 // A loop that needs a full network to drop messages leaves a property undecided. Any other violates it.
 import { expect, test } from "vitest";
 import { replay } from "../../../../checker/check/replay.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   FIRST_CHECK_OPTION,
   type ScheduleOptions,

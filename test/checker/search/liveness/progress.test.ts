@@ -3,8 +3,8 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../../checker/check/engine.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { simulate } from "../../../../checker/simulate/simulate.ts";
 import {
   type AnySpec,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText } from "../../../../checker/index.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { boolean, counter, listOf, loses, range } from "../../../../specs/language/index.ts";
 import { listSkippedMessages } from "../../../support/result-details.ts";
 import {

@@ -1,5 +1,5 @@
 // The instances with instants that are checked both in Node and in the playground's bundle.
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   breaks,

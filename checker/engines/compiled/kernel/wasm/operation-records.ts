@@ -1,5 +1,5 @@
 // Writes the operations of leaves into the module's memory, with their targets and patterns.
-import type { Untyped } from "../../../../model/schema/schema.ts";
+import type { Untyped } from "../../../../runner/schema/schema.ts";
 import type { LeafOperation } from "../../memo/leaf-operations.ts";
 import { hasWideMessages, isSentSlots, NarrowQuery } from "../../state/accessors/message-query.ts";
 import type { BitField } from "../../state/encoding/bit-fields.ts";

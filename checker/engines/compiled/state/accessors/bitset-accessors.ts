@@ -2,8 +2,8 @@
 //
 // A network also answers `where` queries. Each distinct query gets a plan that lists the bits of
 // the matching messages, and caches the last result.
-import type { Schema } from "../../../../model/schema/schema.ts";
-import { findMissingField } from "../../../../model/schema/type-check.ts";
+import type { Schema } from "../../../../runner/schema/schema.ts";
+import { findMissingField } from "../../../../runner/schema/type-check.ts";
 import { type Codec, createCodec } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { BitsetLayout } from "../encoding/layout.ts";

@@ -4,8 +4,8 @@
 // counted as reading the whole lock, its memo would need a path for each combination of the
 // contents of all locked rows.
 import { isReadByField } from "../../../../../specs/language/read-by-field.ts";
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
-import { isScalar, type ScalarSchema } from "../../../../model/schema/schema.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
+import { isScalar, type ScalarSchema } from "../../../../runner/schema/schema.ts";
 import { type BitField, readField } from "../encoding/bit-fields.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import { CURRENT } from "../encoding/words.ts";

@@ -6,14 +6,14 @@ import {
   DRAFT_ARRAYS,
   requestRerun,
   SEARCH_METHODS,
-} from "../../../../model/effects/checked-writes.ts";
+} from "../../../../runner/effects/checked-writes.ts";
 import {
   extendsType,
   isScalar,
   type Schema,
   type Untyped,
-} from "../../../../model/schema/schema.ts";
-import { normalize } from "../../../../model/schema/values.ts";
+} from "../../../../runner/schema/schema.ts";
+import { normalize } from "../../../../runner/schema/values.ts";
 
 // These map each wrapper of `withInternedElements` to its container, and back.
 const targets = new WeakMap<object, Untyped>();

@@ -13,7 +13,7 @@
 // becomes wrong: where it saw a zero, the message that gets this bit later was absent. The last
 // bit of a block that can fill up says that the state has messages in the query's next block.
 // That block is added when it is first read, so a query that is no longer asked stops growing.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
 import type { Layout, PartLayout } from "../encoding/layout.ts";
 import { computeMasks, type WordMasks } from "../encoding/masks.ts";
 import { BEFORE, BOTH_STATES, CURRENT, MAX_WORDS } from "../encoding/words.ts";

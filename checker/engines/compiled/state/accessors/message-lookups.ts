@@ -3,8 +3,8 @@
 //
 // The index describes the state in which the trace began. If an effect has changed the network
 // since, its operations are repeated on the answer.
-import { findChannel } from "../../../../model/schema/endpoints.ts";
-import type { Untyped } from "../../../../model/schema/schema.ts";
+import { findChannel } from "../../../../runner/schema/endpoints.ts";
+import type { Untyped } from "../../../../runner/schema/schema.ts";
 import { UNCATCHABLE } from "../encoding/errors.ts";
 import type { PartLayout } from "../encoding/layout.ts";
 import { getMemberRanks, type MemberRanks } from "../encoding/member-ranks.ts";

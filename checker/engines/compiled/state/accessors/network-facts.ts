@@ -7,7 +7,7 @@
 //     size        there are 3 messages
 //
 // A fact about a copy does not depend on the other messages, so most queries ask for those.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
 import { type BitField, readField } from "../encoding/bit-fields.ts";
 import { isNarrow } from "../encoding/codec.ts";
 import type { QueuesLayout, SlotsLayout } from "../encoding/layout.ts";

@@ -14,8 +14,8 @@
 //   can be asked about the type and then about one field after another.
 // - Any other is copied, and the copy has no access to outer variables. It is only asked about the
 //   type. So `m.type === "Vote" && isValid(m)` is traced as a query for all votes.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
-import type { NetworkSchema, Schema } from "../../../../model/schema/schema.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
+import type { NetworkSchema, Schema } from "../../../../runner/schema/schema.ts";
 import { createCodec, isNarrow } from "../encoding/codec.ts";
 import { UNCATCHABLE } from "../encoding/errors.ts";
 import { MEMO_TRACE } from "../tracer.ts";

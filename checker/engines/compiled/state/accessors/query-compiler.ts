@@ -1,8 +1,8 @@
 // Matches single messages against a `where` query.
 
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
-import type { NetworkSchema } from "../../../../model/schema/schema.ts";
-import { findUnknownField } from "../../../../model/schema/type-check.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
+import type { NetworkSchema } from "../../../../runner/schema/schema.ts";
+import { findUnknownField } from "../../../../runner/schema/type-check.ts";
 import { createCodec } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 

@@ -5,8 +5,8 @@ import {
   findChannel,
   findChannels,
   listClearedQueries,
-} from "../../../../model/schema/endpoints.ts";
-import { findMissingField } from "../../../../model/schema/type-check.ts";
+} from "../../../../runner/schema/endpoints.ts";
+import { findMissingField } from "../../../../runner/schema/type-check.ts";
 import { readField } from "../encoding/bit-fields.ts";
 import { isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";

@@ -7,7 +7,7 @@ import {
   isScalar,
   type ScalarSchema,
   type Schema,
-} from "../../../../model/schema/schema.ts";
+} from "../../../../runner/schema/schema.ts";
 import { type Codec, createCodec } from "../encoding/codec.ts";
 
 /** A type with more values is ranked by its codec instead of by a chain of comparisons. */

@@ -1,17 +1,17 @@
 // Decodes packed words into the plain, frozen values that the reference engine works with.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
-import type { NetworkSchema, SetSchema } from "../../../../model/schema/schema.ts";
-import { createPlainSet } from "../../../../model/state/collections.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
+import type { NetworkSchema, SetSchema } from "../../../../runner/schema/schema.ts";
+import { createPlainSet } from "../../../../runner/state/collections.ts";
 import {
   createPlainBag,
   createPlainChannels,
   createPlainSent,
-} from "../../../../model/state/networks.ts";
+} from "../../../../runner/state/networks.ts";
 import {
   createPlainMap,
   createRecordBuilder,
   type PlainState,
-} from "../../../../model/state/plain-state.ts";
+} from "../../../../runner/state/plain-state.ts";
 import { readField } from "./bit-fields.ts";
 import type {
   ArrayLayout,

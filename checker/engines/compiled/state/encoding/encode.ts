@@ -1,8 +1,8 @@
 // Encodes states into packed words, either whole or as the changes that one step made.
 
 import { getInitialEntry } from "../../../../../specs/language/map-literal.ts";
-import { findChannel } from "../../../../model/schema/endpoints.ts";
-import type { MapSchema, Untyped } from "../../../../model/schema/schema.ts";
+import { findChannel } from "../../../../runner/schema/endpoints.ts";
+import type { MapSchema, Untyped } from "../../../../runner/schema/schema.ts";
 import { type BitField, writeField } from "./bit-fields.ts";
 import { type Codec, compareRanks } from "./codec.ts";
 import { SpecRuleError } from "./errors.ts";

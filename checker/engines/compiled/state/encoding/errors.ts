@@ -2,7 +2,7 @@
 //
 // The reference engine does not throw some of them at the same point. If a spec caught one, the two
 // engines would diverge, so such errors are "uncatchable": they are thrown again afterwards.
-import { withStateCloning } from "../../../../model/structured-clone.ts";
+import { withStateCloning } from "../../../../runner/structured-clone.ts";
 
 /** Holds the last uncatchable error until the spec function that caused it has returned. */
 export const UNCATCHABLE: { error: Error | undefined } = { error: undefined };

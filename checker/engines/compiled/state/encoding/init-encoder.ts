@@ -1,7 +1,7 @@
 // Encodes initial states. It gives the same words as `encode`, but decides how to handle each part
 // only once, because a spec may have millions of initial states.
 import { getInitialEntry } from "../../../../../specs/language/map-literal.ts";
-import type { MapSchema, Untyped } from "../../../../model/schema/schema.ts";
+import type { MapSchema, Untyped } from "../../../../runner/schema/schema.ts";
 import type { BitField } from "./bit-fields.ts";
 import type { Codec } from "./codec.ts";
 import { encode, encodePart } from "./encode.ts";

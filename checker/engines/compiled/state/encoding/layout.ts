@@ -8,7 +8,7 @@
 // - store/ generates the code that stores the visited states.
 
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
-import { listChannels } from "../../../../model/schema/endpoints.ts";
+import { listChannels } from "../../../../runner/schema/endpoints.ts";
 import {
   isScalar,
   type ListSchema,
@@ -18,7 +18,7 @@ import {
   type ScalarSchema,
   type Schema,
   type SetSchema,
-} from "../../../../model/schema/schema.ts";
+} from "../../../../runner/schema/schema.ts";
 import { BitAllocator, type BitField, bitsNeeded } from "./bit-fields.ts";
 import { type Codec, createCodec, createVariantCodecs, isNarrow } from "./codec.ts";
 import { MAX_WORDS } from "./words.ts";

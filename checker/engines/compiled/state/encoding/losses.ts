@@ -1,8 +1,8 @@
 // Tracks the messages that lossy networks drop, so that a result can report how often it happened.
 
 import type { Model } from "../../../../model/definition/model.ts";
-import type { Schema } from "../../../../model/schema/schema.ts";
 import { listLossyNetworks } from "../../../../model/state/leaves.ts";
+import type { Schema } from "../../../../runner/schema/schema.ts";
 
 /** The networks that dropped a message in the current step because they were full. */
 export const LOSSES = new Set<Schema>();

@@ -8,12 +8,12 @@
 //
 // A local rank says nothing about the order of members, and means nothing to another thread. It is
 // never stored in a state, which holds the row.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
 import {
   getMessageSchema,
   type NetworkSchema,
   type SetSchema,
-} from "../../../../model/schema/schema.ts";
+} from "../../../../runner/schema/schema.ts";
 import { type Codec, compareRanks, createCodec, isNarrow } from "./codec.ts";
 import type { BitsetLayout, QueuesLayout, SlotsLayout } from "./layout.ts";
 

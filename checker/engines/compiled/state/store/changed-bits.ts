@@ -1,6 +1,6 @@
 // Finds the bits that ever change in the stored states, for coverage and for the second opinion.
 // With workers, the main thread reads each window's states while they expand the next.
-import { memoizeByObject } from "../../../../model/schema/memoize.ts";
+import { memoizeByObject } from "../../../../runner/schema/memoize.ts";
 import { findChangedBits } from "../encoding/masks.ts";
 
 interface StoredStates {

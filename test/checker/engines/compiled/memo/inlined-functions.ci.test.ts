@@ -12,9 +12,9 @@ import type { InlinerFactory } from "../../../../../checker/engines/compiled/mem
 import { createInlining } from "../../../../../checker/engines/inlining/inliner.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
-import { memoizeByObject } from "../../../../../checker/model/schema/memoize.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../../../checker/report/result-text.ts";
+import { memoizeByObject } from "../../../../../checker/runner/schema/memoize.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import type { Search } from "../../../../../checker/search/search.ts";
 import { runWithWatchdog } from "../../../../../checker/search/watchdog.ts";
 import { INLINED, listInlined } from "../../inlining/inlined-search.ts";

@@ -1,5 +1,5 @@
 // The specs with which the tests switch between memos and inlined code.
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   eventually,

@@ -2,7 +2,7 @@
 // Where an action cannot have a small memo, the profile says why.
 import { expect, test } from "vitest";
 import { resultText } from "../../../../../checker/index.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   ids,

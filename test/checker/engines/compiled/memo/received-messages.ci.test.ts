@@ -18,7 +18,7 @@ import {
 } from "../../../../../checker/engines/compiled/state/encoding/member-ranks.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   ids,
   instance,

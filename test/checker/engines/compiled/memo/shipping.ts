@@ -1,6 +1,6 @@
 // Nodes ship their logs to each other. `hear` receives two types of messages, between which a third
 // is declared. The logs have `room` for more entries than a run writes, which only widens a message.
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   ids,
   instancesOf,

@@ -1,7 +1,7 @@
 // The compiled engine rejects a step predicate that compares by identity, and no other.
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   instance,

@@ -11,7 +11,7 @@ import {
   currentStore,
 } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   type Fault,
   ids,

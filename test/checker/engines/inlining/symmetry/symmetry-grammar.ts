@@ -1,7 +1,8 @@
 // Generates the text of properties and effects over a state with ids. Many are not symmetric: some
 // take an id for a number or the other way round, and others depend on the order of the ids.
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
+
 import type { Random } from "../../../../../checker/platform/random.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
   equal,

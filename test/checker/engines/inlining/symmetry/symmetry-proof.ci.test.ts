@@ -7,17 +7,17 @@ import { buildLayout } from "../../../../../checker/engines/compiled/state/encod
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
 import { createInlining } from "../../../../../checker/engines/inlining/inliner.ts";
 import { SymmetryProof } from "../../../../../checker/engines/inlining/symmetry/symmetry-proof.ts";
-import { tryPredicate } from "../../../../../checker/model/call-spec.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model, ModelAction } from "../../../../../checker/model/definition/model.ts";
-import type { Untyped } from "../../../../../checker/model/schema/schema.ts";
 import { listAdjacentSwaps } from "../../../../../checker/model/semantics/permutation.ts";
 import { permuteArguments, permuteState } from "../../../../../checker/model/semantics/permute.ts";
 import { applyAction, listArguments } from "../../../../../checker/model/semantics/step.ts";
-import { buildState } from "../../../../../checker/model/state/build-state.ts";
-import type { PlainState } from "../../../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../../../checker/model/state/state-key.ts";
 import { createRandom } from "../../../../../checker/platform/random.ts";
+import { tryPredicate } from "../../../../../checker/runner/call-spec.ts";
+import type { Untyped } from "../../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../../checker/runner/state/build-state.ts";
+import type { PlainState } from "../../../../../checker/runner/state/plain-state.ts";
 import { instance, loses, spec } from "../../../../../specs/language/index.ts";
 import { isLarge, listSeeds } from "../../../../large.ts";
 import {

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { createStateDecoder } from "../../../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../../../checker/engines/compiled/state/encoding/layout.ts";
-import { buildVariables } from "../../../../../../checker/model/schema/variables.ts";
-import { buildState } from "../../../../../../checker/model/state/build-state.ts";
 import { getStateKey } from "../../../../../../checker/model/state/state-key.ts";
+import { buildVariables } from "../../../../../../checker/runner/schema/variables.ts";
+import { buildState } from "../../../../../../checker/runner/state/build-state.ts";
 import { optional, range, record, setOf, spec } from "../../../../../../specs/language/index.ts";
 
 test("the caching decoder tells apart states that differ in any one bit of a wide part", () => {

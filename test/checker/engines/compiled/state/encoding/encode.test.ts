@@ -4,7 +4,7 @@
 
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import type { Untyped } from "../../../../../../checker/model/schema/schema.ts";
+import type { Untyped } from "../../../../../../checker/runner/schema/schema.ts";
 import {
   type AnySpec,
   ids,

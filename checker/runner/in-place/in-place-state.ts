@@ -8,14 +8,9 @@
 import { equal } from "../../../specs/language/equal.ts";
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { applyAction, formatStep, rejectEffectResult } from "../../model/semantics/step.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
-import type { Arguments, Model, ModelAction } from "../definition/model.ts";
-import {
-  checkIdentity,
-  type RivalObjects,
-  type View,
-  withView,
-} from "../definition/rival-objects.ts";
 import {
   callEffect,
   copyOnStore,
@@ -26,6 +21,7 @@ import {
   SEARCH_METHODS,
 } from "../effects/checked-writes.ts";
 import { rerunIfImmerAsks } from "../effects/libraries.ts";
+import { checkIdentity, type RivalObjects, type View, withView } from "../effects/rival-objects.ts";
 import { type EffectEngine, runEffect } from "../effects/run-effect.ts";
 import { getRootLocation, type StateLocation } from "../effects/state-location.ts";
 import type { ListSchema, Untyped } from "../schema/schema.ts";
@@ -35,7 +31,6 @@ import { toPlainCollection, toTreeCollection } from "../state/tree-collections.t
 import { TreeContents } from "../state/tree-contents.ts";
 import { copyContainer } from "./draft.ts";
 import { validateChange } from "./next-state.ts";
-import { applyAction, formatStep, rejectEffectResult } from "./step.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";
 
 const WRITING_METHODS: ReadonlySet<PropertyKey> = new Set([

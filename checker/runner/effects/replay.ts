@@ -14,7 +14,7 @@
 // redirected only at those points of the log at which the real run used the record.
 import { isInterned } from "../../../specs/language/types/intern.ts";
 import { SET_NAME, ValueSet } from "../../../specs/language/types/value-set.ts";
-import { mapParts } from "../definition/rival-objects.ts";
+import { mapParts } from "./rival-objects.ts";
 
 /** The data of the real run that a replay uses. Editable records are numbered as they are created. */
 export interface RecordedRun {

@@ -7,7 +7,7 @@ import { hasMembers } from "../../../specs/language/iterable.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { IMMER_DRAFTABLE, isProbedName, toText } from "../../../specs/language/strict.ts";
 import { isMapMethod, readMapMethod } from "../../../specs/language/types/map-methods.ts";
-import type { Arguments, ModelAction } from "../definition/model.ts";
+import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { MapSchema, Untyped } from "../schema/schema.ts";

@@ -10,9 +10,9 @@
 // records of the processes, and the networks are proxies. The effect gets every other part as it is.
 import { equal } from "../../../specs/language/equal.ts";
 import { findOverlap, type Processes } from "../../../specs/language/running-processes.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { cloneState } from "../structured-clone.ts";
-import { freezeProxyTarget } from "./libraries.ts";
+import { freezeProxyTarget } from "../../runner/effects/libraries.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { cloneState } from "../../runner/structured-clone.ts";
 
 /** One process of a map. */
 export interface Process {

@@ -6,12 +6,12 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isInterned } from "../../../specs/language/types/intern.ts";
 import { takeLastMapResult } from "../../../specs/language/types/map-methods.ts";
 import { isOwnSetPrototype } from "../../../specs/language/types/value-set.ts";
-import { dropStack } from "../../platform/reused-error.ts";
-import type { Arguments, ModelAction } from "../definition/model.ts";
+import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { Schema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { IS_WORKING_COPY } from "../structured-clone.ts";
+import { dropStack } from "./reused-error.ts";
 
 /** Creating an error takes longer than most effects, and this one is never shown. */
 const RERUN_REQUEST = dropStack(new Error("a draft cannot make this write"));

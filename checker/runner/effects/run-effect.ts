@@ -41,7 +41,7 @@
 // lost-edits.ts the edits of a record that has moved. effect-run.ts holds what one run on a copy has
 // done, state-location.ts names the parts of a state, and libraries.ts admits immer.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Arguments, ModelAction } from "../definition/model.ts";
+import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { BoundError } from "../schema/bounds.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { LostEditError, undoEditsOfAssigned } from "./checked-writes.ts";
