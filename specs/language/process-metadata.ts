@@ -113,3 +113,9 @@ export const getGuardDescription = ({ guard }: Callbacks): string | undefined =>
   const { enabledIf } = (guard ?? {}) as { readonly enabledIf?: unknown };
   return typeof enabledIf === "string" ? `only if ${enabledIf}` : undefined;
 };
+
+/** The key of an effect that runs once on a spec's `init`, to give its initial state. A system starts its nodes with it. */
+export const FIRST_EFFECT: unique symbol = Symbol.for("quorate.firstEffect") as never;
+
+/** The key of the named conditions that a spec adds to the `within` of its instances. */
+export const OWN_BOUNDS: unique symbol = Symbol.for("quorate.ownBounds") as never;

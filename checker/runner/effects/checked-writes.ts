@@ -6,11 +6,11 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isInterned } from "../../../specs/language/types/intern.ts";
 import { takeLastMapResult } from "../../../specs/language/types/map-methods.ts";
 import { isOwnSetPrototype } from "../../../specs/language/types/value-set.ts";
-import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import type { Schema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
 import { IS_WORKING_COPY } from "../structured-clone.ts";
+import type { Arguments, Effect } from "./effect.ts";
 import { dropStack } from "./reused-error.ts";
 
 /** Creating an error takes longer than most effects, and this one is never shown. */
@@ -47,11 +47,7 @@ const editedLiterals = new WeakSet<object>();
  * Calls an effect. Throws if a write was rejected, even if the effect caught the error, and if the
  * effect edited an object in the belief that it is the one in the state.
  */
-export const callEffect = (
-  effect: ModelAction["effect"],
-  draft: unknown,
-  args: Arguments,
-): unknown => {
+export const callEffect = (effect: Effect, draft: unknown, args: Arguments): unknown => {
   // The watchdog may have ended the last effect without running its `finally` blocks.
   REJECTED_WRITE.error = undefined;
   REJECTED_WRITE.redirect = undefined;

@@ -7,7 +7,6 @@ import { hasMembers } from "../../../specs/language/iterable.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { IMMER_DRAFTABLE, isProbedName, toText } from "../../../specs/language/strict.ts";
 import { isMapMethod, readMapMethod } from "../../../specs/language/types/map-methods.ts";
-import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { MapSchema, Untyped } from "../schema/schema.ts";
@@ -15,6 +14,7 @@ import { normalize } from "../schema/values.ts";
 import { IS_WORKING_COPY } from "../structured-clone.ts";
 import { isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
 import { Collection } from "./collections.ts";
+import type { Arguments, Effect } from "./effect.ts";
 import type { EffectRun } from "./effect-run.ts";
 import { freezeProxyTarget, withCopyingLibraries } from "./libraries.ts";
 import type { StateLocation } from "./state-location.ts";
@@ -24,7 +24,7 @@ import { type Part, WorkingCopy } from "./working-copy.ts";
 /** Calls an effect on a working copy of `draft`, and then writes the changes to `draft`. */
 export const callOnWorkingCopy = (
   run: EffectRun,
-  effect: ModelAction["effect"],
+  effect: Effect,
   root: StateLocation,
   draft: unknown,
   args: Arguments,

@@ -41,16 +41,16 @@
 // lost-edits.ts the edits of a record that has moved. effect-run.ts holds what one run on a copy has
 // done, state-location.ts names the parts of a state, and libraries.ts admits immer.
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Arguments, ModelAction } from "../../model/definition/model.ts";
 import { BoundError } from "../schema/bounds.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { LostEditError, undoEditsOfAssigned } from "./checked-writes.ts";
 import { callOnWorkingCopy } from "./containers.ts";
+import type { Arguments, Effect } from "./effect.ts";
 import { EffectRun, type RunOptions } from "./effect-run.ts";
 import { CollectionReplay, Replay } from "./replay.ts";
 import type { StateLocation } from "./state-location.ts";
 
-export type Effect = ModelAction["effect"];
+export type { Effect };
 
 /** An engine implements this to run effects on its representation of the state. */
 export interface EffectEngine<Result> {

@@ -9,7 +9,7 @@ import { equal } from "../../../specs/language/equal.ts";
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import { applyAction, formatStep, rejectEffectResult } from "../../model/semantics/step.ts";
+import { applyAction, formatStep } from "../../model/semantics/step.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import {
   callEffect,
@@ -29,6 +29,7 @@ import { isValueOf, normalize } from "../schema/values.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
+import { rejectEffectResult } from "./compute-next-state.ts";
 import { copyContainer } from "./draft.ts";
 import { validateChange } from "./next-state.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";

@@ -1,0 +1,82 @@
+// Compiles a system to an ordinary spec. Each kind of node becomes a variable, and each handler an action:
+//
+//     on: { Ask }                  onAsk(m)             deliveries.ts
+//     timers: { resend }           resend(self)         timers.ts
+//     requests: { stand }          stand(self, …args)   requests.ts
+//     volatile, start              clientRestarts(self) restarts.ts
+import { mapValues } from "../../generated.ts";
+import { FIRST_EFFECT, OWN_BOUNDS } from "../../process-metadata.ts";
+import { spec } from "../../spec.ts";
+import { boolean } from "../../types/domain.ts";
+import { ghost, mapOf, record } from "../../types/state.ts";
+import { rejectUnknownMembers } from "../../unknown-members.ts";
+import { getFields, type NodeKind, type SystemDefinition, type Untyped } from "../definition.ts";
+import { getInitialValue } from "../initial-value.ts";
+import { buildSystemBounds } from "./bounds.ts";
+import { compileDeliveries } from "./deliveries.ts";
+import { buildHistoryFields } from "./history.ts";
+import type { Compilation } from "./layout.ts";
+import { ModelTypes } from "./model-types.ts";
+import { buildNetwork, buildNetworkFaults } from "./network.ts";
+import { compileRequests } from "./requests.ts";
+import { compileFirstStarts, compileNodeFaults } from "./restarts.ts";
+import { buildTimerFields, compileTimers } from "./timers.ts";
+
+const PROPERTY_SECTIONS = ["invariants", "steps", "witnesses", "refines", "liveness"];
+const CLAIMS = ["faults", "history", ...PROPERTY_SECTIONS, "fairness", "finitelyOften", "derived", "hidden"];
+
+export const compileSystem = (system: SystemDefinition, claims: Untyped): Untyped => {
+  const { name, kinds, faults } = system;
+  rejectUnknownMembers(`${name}.spec`, claims, CLAIMS);
+  const several = kinds.filter(({ ids }) => ids).map((kind) => kind.name);
+  rejectUnknownMembers(`${name}.faults.stayDown`, faults.stayDown, several);
+  const { faults: _, history: remembered = [], ...properties } = claims;
+  const types = new ModelTypes();
+  const network = buildNetwork(system, types);
+  const compilation: Compilation = { system, types, network, remembered, hasGoals: properties.liveness !== undefined };
+
+  const nodes = Object.fromEntries(kinds.map((kind) => [kind.name, buildNodeVariable(compilation, kind)]));
+  const ghosts = Object.entries(buildHistoryFields(compilation)).filter(([, fields]) => Object.keys(fields).length > 0);
+  const actions = kinds.flatMap((kind) => [
+    compileRequests(compilation, kind),
+    compileDeliveries(compilation, kind),
+    compileTimers(compilation, kind),
+    compileNodeFaults(compilation, kind, nodes[kind.name].type),
+  ]);
+  const timerFields = kinds.flatMap((kind) =>
+    Object.keys(buildTimerFields(compilation, kind)).map((field) => `${kind.name}.${field}`),
+  );
+  const compiled = (spec as Untyped)({
+    name,
+    state: {
+      ...mapValues(nodes, ({ type }) => type),
+      network,
+      ...Object.fromEntries(ghosts.map(([key, fields]) => [key, ghost(fields)])),
+    },
+    init: {
+      ...mapValues(nodes, ({ init }) => init),
+      network: [],
+      ...Object.fromEntries(ghosts.map(([key, fields]) => [key, mapValues(fields, () => [])])),
+    },
+    ...(Object.keys(faults.stayDown).length > 0 && { running: mapValues(faults.stayDown, () => (node: Untyped) => node.up) }),
+    actions: Object.assign({}, ...actions, buildNetworkFaults(system, network)),
+    // A node that waits for its next request is not stuck. The goals say which states must not last.
+    terminal: Object.assign(() => true, { isGenerated: true }),
+    assumeProgress: true,
+    symmetric: types.symmetric,
+    ...properties,
+    hidden: [...(properties.hidden ?? []), ...timerFields],
+  });
+  return { ...compiled, [FIRST_EFFECT]: compileFirstStarts(compilation), [OWN_BOUNDS]: buildSystemBounds(system) };
+};
+
+const buildNodeVariable = (compilation: Compilation, kind: NodeKind): { type: Untyped; init: Untyped } => {
+  const mayStayDown = kind.name in compilation.system.faults.stayDown;
+  const fields = record({
+    ...(mayStayDown && { up: boolean }),
+    ...compilation.types.translateAll(getFields(kind)),
+    ...buildTimerFields(compilation, kind),
+  });
+  const init = getInitialValue(fields, { ...kind.init, up: true });
+  return kind.ids ? { type: mapOf(kind.ids, fields), init: () => init } : { type: fields, init };
+};

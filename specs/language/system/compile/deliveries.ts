@@ -1,0 +1,20 @@
+// Compiles the message handlers of a node. The action `onAsk(m)` consumes `m`, and runs the handler on the node `m.to`.
+import type { Named, NodeKind, Untyped } from "../definition.ts";
+import { type Compilation, pickArguments } from "./layout.ts";
+import { compileHandler } from "./run-handler.ts";
+
+export const compileDeliveries = (compilation: Compilation, kind: NodeKind): Named => {
+  const actions: Untyped = {};
+  for (const [type, handler] of Object.entries(kind.on)) {
+    actions[`on${type}`] = {
+      by: ({ m }: Untyped) => m.to,
+      params: { m: compilation.network.any(type), ...compilation.types.translateParameters(handler.choose) },
+      ...compileHandler(compilation, kind, type, handler, {
+        getId: (args) => args.m.to,
+        listInputs: (args) => [args.m, pickArguments(args, handler.choose)],
+        before: (s, args) => s.network.consume(args.m),
+      }),
+    };
+  }
+  return actions;
+};

@@ -1,0 +1,33 @@
+// What the parts of the compiler share: where a node's fields are in the state, and what its actions are called.
+import type { Named, NodeKind, SystemDefinition, Untyped } from "../definition.ts";
+import type { ModelTypes } from "./model-types.ts";
+
+export interface Compilation {
+  readonly system: SystemDefinition;
+  readonly types: ModelTypes;
+  readonly network: Untyped;
+  /** The requests and messages that the author has listed under `history`. */
+  readonly remembered: readonly string[];
+  readonly hasGoals: boolean;
+}
+
+/** Returns the record that holds the fields of one node. */
+export const getNodeState = (s: Untyped, { name, ids }: NodeKind, id: Untyped): Untyped => (ids ? s[name][id] : s[name]);
+
+/** Returns the node that takes a step other than a delivery. */
+export const getSelf = (kind: NodeKind, args: Untyped): Untyped => (kind.ids ? args.self : kind.name);
+
+/** Returns the members that make an action one of a node, with further parameters. */
+export const describeActor = (kind: NodeKind, params: Named = {}): Untyped => ({
+  by: kind.ids ? "self" : () => kind.name,
+  params: { ...(kind.ids && { self: kind.ids }), ...params },
+});
+
+/** If two kinds of node have a timer or a request of one name, its actions are `clientResend` and `serverResend`. */
+export const nameAction = ({ kinds }: SystemDefinition, kind: NodeKind, label: string): string => {
+  const isShared = kinds.some((other) => other !== kind && (label in other.timers || label in other.requests));
+  return isShared ? `${kind.name}${label[0].toUpperCase()}${label.slice(1)}` : label;
+};
+
+export const pickArguments = (args: Untyped, types: Named = {}): Untyped =>
+  Object.fromEntries(Object.keys(types).map((name) => [name, args[name]]));

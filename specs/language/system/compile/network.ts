@@ -1,0 +1,31 @@
+// The network of a system, and what can go wrong in it.
+import { mapValues } from "../../generated.ts";
+import { duplicates, loses } from "../../processes/fault.ts";
+import { ordered, unordered } from "../../types/network.ts";
+import type { MessageType, Named, SystemDefinition, Untyped } from "../definition.ts";
+import type { ModelTypes } from "./model-types.ts";
+
+/** This limits only the exact search. A proof with merged messages covers any number. */
+const MAX_IN_FLIGHT = 8;
+
+export const getMessageFields = ({ from, to, fields }: MessageType, types: ModelTypes): Named => ({
+  from: types.getIdType(from),
+  to: types.getIdType(to),
+  ...types.translateAll(fields),
+});
+
+export const buildNetwork = ({ messages, faults }: SystemDefinition, types: ModelTypes): Untyped =>
+  (faults.reorder ? unordered : ordered)({
+    messages: mapValues(messages, (message) => getMessageFields(message, types)),
+    atMost: MAX_IN_FLIGHT,
+    assumeRoom: faults.lose,
+  });
+
+/** A guard that counts the copies would limit a merged proof to `atMost` messages. Only a network that never drops needs it. */
+export const buildNetworkFaults = ({ faults }: SystemDefinition, network: Untyped): Named => {
+  const { guard, ...unlimited } = duplicates(network, { copies: 2 });
+  return {
+    ...(faults.lose && { lose: loses(network) }),
+    ...(faults.duplicate && { duplicate: faults.lose ? unlimited : { ...unlimited, guard } }),
+  };
+};

@@ -1,0 +1,62 @@
+// Compiles the faults of a node: a restart, which forgets the volatile fields and runs `start`, and a stop for good.
+import { mapValues } from "../../generated.ts";
+import { getInitialEntry } from "../../map-literal.ts";
+import { PROCESS_ACTION } from "../../process-metadata.ts";
+import { crashes } from "../../processes/fault.ts";
+import { rejectAsyncHandler } from "../context.ts";
+import { listNodeIds, type Named, type NodeKind, type Untyped } from "../definition.ts";
+import { getInitialValue } from "../initial-value.ts";
+import { dropHeldReplies } from "./history.ts";
+import { type Compilation, describeActor, getNodeState, getSelf } from "./layout.ts";
+import { runHandler, withSourceOf } from "./run-handler.ts";
+
+export const compileNodeFaults = (compilation: Compilation, kind: NodeKind, variable: Untyped): Named => {
+  const { restart, stayDown } = compilation.system.faults;
+  const atMost = stayDown[kind.name];
+  return {
+    ...(restart && { [`${kind.name}Restarts`]: compileRestart(compilation, kind) }),
+    ...(atMost !== undefined && {
+      [`${kind.name}Stops`]: crashes(variable, (node: Untyped) => node.up, { up: false }, { atMost }),
+    }),
+  };
+};
+
+/** Returns an effect that runs the first `start` of every node, or undefined if none has one. */
+export const compileFirstStarts = (compilation: Compilation): ((s: Untyped) => void) | undefined => {
+  const kinds = compilation.system.kinds.filter(({ start }) => start !== undefined);
+  if (kinds.length === 0) return undefined;
+  return (s) => {
+    for (const kind of kinds) for (const id of listNodeIds(kind)) runStart(compilation, s, kind, id);
+  };
+};
+
+const runStart = (compilation: Compilation, s: Untyped, kind: NodeKind, id: Untyped): void =>
+  runHandler(compilation, s, kind, id, (me) => rejectAsyncHandler(kind.start(me)));
+
+const compileRestart = (compilation: Compilation, kind: NodeKind): Untyped => {
+  const { volatile, start } = kind;
+  const initial = mapValues(volatile, (type, name) => getInitialValue(type, kind.init[name]));
+  const effect = (s: Untyped, args: Untyped) => {
+    const id = getSelf(kind, args);
+    for (const name in volatile) resetField(volatile[name], getNodeState(s, kind, id), name, initial[name]);
+    dropHeldReplies(compilation, s, kind, id);
+    if (start !== undefined) runStart(compilation, s, kind, id);
+  };
+  return {
+    ...describeActor(kind),
+    environment: true,
+    fault: "restarts",
+    evenIfDown: false,
+    effect: start === undefined ? effect : withSourceOf(start, effect),
+    [PROCESS_ACTION]: { process: kind.name },
+  };
+};
+
+const resetField = (type: Untyped, holder: Untyped, name: Untyped, initial: Untyped): void => {
+  if (type.kind === "record")
+    for (const field in type.fields) resetField(type.fields[field], holder[name], field, initial[field]);
+  else if (type.kind === "map")
+    for (const key of type.keys.values) resetField(type.values, holder[name], key, getInitialEntry(type, initial, key));
+  else if (type.kind === "set") holder[name].assign(initial);
+  else holder[name] = type.kind === "list" ? [...initial] : initial;
+};

@@ -1,0 +1,69 @@
+// Runs one handler of one node inside an action of the spec.
+import { PROCESS_ACTION } from "../../process-metadata.ts";
+import { createContext, rejectAsyncHandler } from "../context.ts";
+import type { NodeKind, Untyped } from "../definition.ts";
+import { releaseReplies } from "./history.ts";
+import { type Compilation, getNodeState } from "./layout.ts";
+import { noteTimerReset } from "./timer-resets.ts";
+
+/** Reports and automatic mutants read the text of guards and effects, so a wrapper shows the author's function. */
+export const withSourceOf = <F extends object>(written: unknown, wrapper: F): F =>
+  Object.assign(wrapper, { toString: () => String(written) });
+
+/** Gives `handle` the node's `me`, and then releases the replies that were waiting for that step. */
+export const runHandler = (
+  compilation: Compilation,
+  s: Untyped,
+  kind: NodeKind,
+  id: Untyped,
+  handle: (me: Untyped) => void,
+) => {
+  const node = getNodeState(s, kind, id);
+  const post = (message: Untyped) => {
+    s.network.send(message);
+    if (compilation.remembered.includes(message.type)) s.history[message.type].add(message);
+  };
+  const resetTimer = (name: string) => noteTimerReset(compilation, kind, node, name);
+  handle(createContext(compilation.system, kind, id, node, { post, resetTimer }));
+  releaseReplies(compilation, s, kind, id);
+};
+
+/** How the arguments of an action reach a handler. */
+export interface HandlerCall {
+  readonly getId: (args: Untyped) => Untyped;
+  /** Lists what the guard and the effect get after `me`. */
+  readonly listInputs: (args: Untyped) => Untyped[];
+  /** Conditions that come before the author's guard. */
+  readonly conditions?: object;
+  readonly before?: (s: Untyped, args: Untyped) => void;
+  readonly after?: (s: Untyped, args: Untyped, returned: Untyped) => void;
+}
+
+/** Returns the guard and the effect of an action. A mutant compiles them again from other functions. */
+export const compileHandler = (
+  compilation: Compilation,
+  kind: NodeKind,
+  label: string,
+  handler: Untyped,
+  call: HandlerCall,
+) => {
+  const { getId, listInputs, conditions, before, after } = call;
+  const compile = (written: Untyped): Untyped => {
+    const { guard, effect } = written;
+    const holds = (s: Untyped, args: Untyped) =>
+      guard(createContext(compilation.system, kind, getId(args), getNodeState(s, kind, getId(args))), ...listInputs(args));
+    const takeStep = (s: Untyped, args: Untyped) => {
+      before?.(s, args);
+      runHandler(compilation, s, kind, getId(args), (me) => {
+        const returned = rejectAsyncHandler(effect(me, ...listInputs(args)));
+        after?.(s, args, returned);
+      });
+    };
+    return {
+      guard: { ...conditions, ...(guard && { guard: withSourceOf(guard, holds) }) },
+      effect: withSourceOf(effect, takeStep),
+      [PROCESS_ACTION]: { process: kind.name, step: { label, written, compile, keeps: () => true } },
+    };
+  };
+  return compile({ guard: handler.guard, effect: handler.effect });
+};

@@ -1,0 +1,58 @@
+// A system as the compiler and a running node read it: validated, with its defaults filled in and its TypeScript types erased.
+import { SpecError } from "../spec-error.ts";
+
+export type Untyped = any;
+export type Named<T = Untyped> = Readonly<Record<string, T>>;
+
+/** The key of a system's `SystemDefinition`. It is registered, because a spec may be loaded with another copy of this module. */
+export const SYSTEM: unique symbol = Symbol.for("quorate.system") as never;
+
+/** One kind of node. A single node has no `ids`, and its id is its name. */
+export interface NodeKind {
+  readonly name: string;
+  readonly ids: Untyped | undefined;
+  readonly durable: Named;
+  readonly volatile: Named;
+  readonly init: Named;
+  readonly start: Untyped | undefined;
+  readonly on: Named;
+  readonly timers: Named;
+  readonly requests: Named;
+}
+
+export interface MessageType {
+  readonly from: NodeKind;
+  readonly to: NodeKind;
+  readonly fields: Named;
+}
+
+/** The faults that the check tries. A running node must be spared those that are false. */
+export interface SystemFaults {
+  readonly lose: boolean;
+  readonly duplicate: boolean;
+  readonly reorder: boolean;
+  readonly restart: boolean;
+  readonly stayDown: Named<number>;
+}
+
+export interface SystemDefinition {
+  readonly name: string;
+  readonly version: number;
+  readonly kinds: readonly NodeKind[];
+  readonly messages: Named<MessageType>;
+  readonly faults: SystemFaults;
+}
+
+export const listNodeIds = ({ ids, name }: NodeKind): readonly Untyped[] => ids?.values ?? [name];
+
+export const getFields = ({ durable, volatile }: NodeKind): Named => ({ ...durable, ...volatile });
+
+/** Returns undefined for a spec that `system` has not made. */
+export const findSystem = (spec: Untyped): SystemDefinition | undefined => spec?.[SYSTEM];
+
+export const requireSystem = (spec: Untyped): SystemDefinition => {
+  const found = findSystem(spec);
+  if (found !== undefined) return found;
+  const advice = typeof spec === "function" ? " Call your function with its constants first: lock({ clients: 5 })." : "";
+  throw new SpecError(`expected the result of system(…).node(…).spec(…).${advice}`);
+};
