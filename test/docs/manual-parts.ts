@@ -52,6 +52,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
       "reference/language",
       "reference/processes",
       "reference/results",
+      "reference/system",
       "reference/tla",
     ],
   },

@@ -6,7 +6,8 @@ import { getFields, listNodeIds, type Named, type NodeKind, type SystemDefinitio
 export interface Effects {
   /** Takes a message that has its `from` and `to`. */
   post(message: Untyped): void;
-  resetTimer(name: string): void;
+  /** `key` is the row of a timer with `forEach`, and otherwise undefined. */
+  resetTimer(name: string, key?: Untyped): void;
 }
 
 /** A guard gets no `effects`. */
@@ -36,9 +37,14 @@ export const createContext = (
     const receiver = findReceiver(message);
     for (const to of listNodeIds(receiver)) if (receiver !== kind || to !== id) send(to, message);
   };
-  const resetTimer = (name: string): void => {
+  const resetTimer = (name: string, key?: Untyped): void => {
     if (kind.timers[name]?.after === undefined) throw new SpecError(`${kind.name} has no timer "${name}" with after.`);
-    requireEffects().resetTimer(name);
+    const { forEach } = kind.timers[name];
+    if (forEach !== undefined && key === undefined)
+      throw new SpecError(`there is a timer "${name}" for each key of ${forEach}. Say which: me.resetTimer("${name}", key).`);
+    if (forEach === undefined && key !== undefined)
+      throw new SpecError(`the timer "${name}" has no forEach, so it takes no key: me.resetTimer("${name}").`);
+    requireEffects().resetTimer(name, key);
   };
   const operations: Named = { id, send, broadcast, resetTimer };
   const rejectField = (name: string): never => {

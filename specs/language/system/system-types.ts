@@ -50,7 +50,7 @@ type Drafts<F> = { -readonly [K in keyof F as F[K] extends { kind: "set" } ? nev
   readonly [K in keyof F as F[K] extends { kind: "set" } ? K : never]: Draft<F[K]>;
 };
 
-interface Operations<M, W, TN> {
+interface Operations<M, W, Resets extends unknown[]> {
   /** This node. */
   readonly id: ValueOf<W>;
   /** Sends a message. It leaves once the durable fields are on disk. */
@@ -60,12 +60,16 @@ interface Operations<M, W, TN> {
   ): void;
   /** Sends a message to every other node that receives this type. */
   broadcast<T extends TypesAt<M, "from", W>>(message: { readonly type: T } & NoInfer<Body<M, T>>): void;
-  /** Starts the wait of a timer with `after` again, as a heartbeat does for an election. */
-  resetTimer(name: TN): void;
+  /** Starts the wait of a timer with `after` again, as a heartbeat does for an election. One with `forEach` needs the key. */
+  resetTimer(...timer: Resets): void;
 }
 
-/** A node as its handlers see it. For a helper, write `Me<typeof messages, typeof Node, typeof durable & typeof volatile>`. */
-export type Me<M, W, F, TN = never> = Flat<Drafts<F>> & Operations<M, W, TN>;
+/**
+ * The type of `me`, for the parameter of a helper. `Me<typeof fields>` has those fields. A helper that sends also needs the
+ * messages and the node: `Me<typeof durable & typeof volatile, typeof messages, typeof Server>`.
+ */
+export type Me<F, M = Record<never, never>, W = Who, Resets extends unknown[] = [name: any, key?: any]> = Flat<Drafts<F>> &
+  Operations<M, W, Resets>;
 type ReadOnlyMe<W, F> = Flat<Read<F> & { readonly id: ValueOf<W> }>;
 
 /** The return type of a handler. It accepts `(me) => me.voters.delete(n)`, but no promise. */
@@ -80,13 +84,21 @@ interface Choosing<C, Effect> {
   readonly effect: Effect;
 }
 
-interface Timer<Self, Seen, C> extends Choosing<C, (me: Self, chosen: Values<NoInfer<C>>) => Done> {
+/** The key that a timer's functions get, as a list of arguments. It is empty for a timer without `forEach`. */
+type RowKey<F, Field> = Field extends keyof F ? (F[Field] extends { readonly keys: Domain<infer K> } ? [key: K] : []) : [];
+type Resets<F, TN, E> = TN extends unknown ? [name: TN, ...RowKey<F, Lookup<E, TN>>] : never;
+type MapNames<F> = { [K in keyof F]: F[K] extends { readonly kind: "map" } ? K : never }[keyof F];
+
+interface Timer<Self, Seen, C, Key extends unknown[], Maps = unknown>
+  extends Choosing<C, (me: Self, ...inputs: [...Key, chosen: Values<NoInfer<C>>]) => Done> {
+  /** The name of a map among the node's fields. Each of its keys then has a timer of its own. */
+  readonly forEach?: Maps;
   /** The period of a retry, a heartbeat or a job. The check lets it fire at any time, and as often as it likes. */
   readonly every?: DelayMs;
   /** How long the node waits before it gives up. The check lets it fire too soon, but for a goal not forever. */
   readonly after?: DelayMs;
   /** The timer runs while this is true, also after a restart. */
-  readonly guard?: (me: Seen) => boolean;
+  readonly guard?: (me: Seen, ...key: Key) => boolean;
 }
 
 type Reply<R> = unknown extends R ? Done : Values<R>;
@@ -102,6 +114,8 @@ interface Request<Self, Seen, A, R> {
   readonly effect: (me: Self, args: Values<NoInfer<A>>) => Reply<NoInfer<R>>;
   /** Holds the reply back until this is true. `call` has the arguments and the reply. */
   readonly until?: (me: Seen, call: Flat<Values<NoInfer<A>> & Values<NoInfer<R>>>) => boolean;
+  /** The check requires that `until` comes true in the end, unless you set this. */
+  readonly mayNeverReply?: boolean;
 }
 
 /** The first half requires a handler for each message, and rejects any other. The second infers what each handler chooses. */
@@ -113,7 +127,7 @@ type Handlers<M, W, Self, C> = NoInfer<{
 type Chooses<C, Allowed> = { readonly choose?: C; readonly length?: Allowed; readonly effect?: Allowed };
 
 /** The state and the handlers of one kind of node. */
-export interface NodeDefinition<M, W, D, V, C, TN extends string, T, RN extends string, A, R> {
+export interface NodeDefinition<M, W, D, V, C, TN extends string, T, E, RN extends string, A, R> {
   /** The fields that are on disk before any message or reply of the same step leaves. */
   readonly durable?: D;
   /** The fields that a restart forgets. */
@@ -121,17 +135,30 @@ export interface NodeDefinition<M, W, D, V, C, TN extends string, T, RN extends 
   /** A field starts with the first value of its type, such as 0, `null`, `false` or empty, unless it is listed here. */
   readonly init?: NoInfer<Partial<Initial<D & V>>>;
   /** Runs at the first start, and after each restart. */
-  readonly start?: NoInfer<(me: Me<M, W, D & V, TN>) => Done>;
+  readonly start?: NoInfer<(me: Me<D & V, M, W, Resets<D & V, TN, E>>) => Done>;
   /** A handler for each type of message that this node receives. */
-  readonly on?: Handlers<M, W, NoInfer<Me<M, W, D & V, TN>>, C>;
+  readonly on?: Handlers<M, W, NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>, C>;
   /** What the node does by itself. */
-  readonly timers?: { readonly [K in TN]: unknown } & {
-    readonly [K in keyof T]: Timer<NoInfer<Me<M, W, D & V, TN>>, NoInfer<ReadOnlyMe<W, D & V>>, T[K]>;
+  readonly timers?: { readonly [K in TN]: unknown } & { readonly [K in keyof E]: { readonly forEach?: E[K] } } & {
+    readonly [K in keyof T]: Timer<
+      NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>,
+      NoInfer<ReadOnlyMe<W, D & V>>,
+      T[K],
+      RowKey<D & V, Lookup<E, K>>,
+      NoInfer<MapNames<D & V>>
+    >;
   };
   /** What clients can ask of the node. A request may come at any time, or never. */
   readonly requests?: { readonly [K in RN]: unknown } & { readonly [K in keyof R]: { readonly reply?: R[K] } } & {
-    readonly [K in keyof A]: Request<NoInfer<Me<M, W, D & V, TN>>, NoInfer<ReadOnlyMe<W, D & V>>, A[K], Lookup<R, K>>;
+    readonly [K in keyof A]: Request<
+      NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>,
+      NoInfer<ReadOnlyMe<W, D & V>>,
+      A[K],
+      Lookup<R, K>
+    >;
   };
+  /** For each old `version`, a function from its durable fields as JSON to those of the next version. */
+  readonly migrate?: { readonly [version: number]: (old: any) => object };
 }
 
 /** What the later calls need to know of one kind of node. */
@@ -145,23 +172,29 @@ interface KindTypes {
 type Kinds = Record<string, KindTypes>;
 type SelfParam<W> = W extends string ? unknown : { self: ValueOf<W> };
 
-type InferredKind<M, W, F, C, TN extends string, T, RN extends string, A, R> = {
+type InferredKind<M, W, F, C, TN extends string, T, E, RN extends string, A, R> = {
   who: W;
   fields: F;
   actions: {
     [K in TypesAt<M, "to", W> & string as `on${K}`]: {
       params: { m: Message<M, K, W> } & Values<Lookup<C, K>>;
-      body: { readonly effect: (me: Me<M, W, F, TN>, m: Received<M, K, W>, chosen: Values<Lookup<C, K>>) => Done };
+      body: {
+        readonly effect: (me: Me<F, M, W, Resets<F, TN, E>>, m: Received<M, K, W>, chosen: Values<Lookup<C, K>>) => Done;
+      };
     };
   } & {
     [K in TN]: {
       params: SelfParam<W> & Values<Lookup<T, K>>;
-      body: Partial<Pick<Timer<Me<M, W, F, TN>, ReadOnlyMe<W, F>, Lookup<T, K>>, "guard" | "effect">>;
+      body: Partial<
+        Pick<Timer<Me<F, M, W, Resets<F, TN, E>>, ReadOnlyMe<W, F>, Lookup<T, K>, RowKey<F, Lookup<E, K>>>, "guard" | "effect">
+      >;
     };
   } & {
     [K in RN]: {
       params: SelfParam<W> & Values<Lookup<A, K>>;
-      body: Partial<Pick<Request<Me<M, W, F, TN>, ReadOnlyMe<W, F>, Lookup<A, K>, Lookup<R, K>>, "guard" | "effect">>;
+      body: Partial<
+        Pick<Request<Me<F, M, W, Resets<F, TN, E>>, ReadOnlyMe<W, F>, Lookup<A, K>, Lookup<R, K>>, "guard" | "effect">
+      >;
     };
   };
   requests: { [K in RN]: { args: Values<Lookup<A, K>>; reply: Values<Lookup<R, K>> } };
@@ -236,6 +269,7 @@ export interface System<M, N extends Kinds> {
     const W extends Who,
     C,
     T,
+    const E,
     A,
     R,
     D extends Fields = Record<never, never>,
@@ -244,9 +278,9 @@ export interface System<M, N extends Kinds> {
     RN extends string = never,
   >(
     who: W,
-    definition: NodeDefinition<M, NoInfer<W>, D, V, C, TN, T, RN, A, R> &
+    definition: NodeDefinition<M, NoInfer<W>, D, V, C, TN, T, E, RN, A, R> &
       NoInfer<[TypesAt<M, "to", W>] extends [never] ? unknown : { readonly on: unknown }>,
-  ): System<M, N & { [K in NameOf<W>]: InferredKind<M, W, D & V, C, TN, T, RN, A, R> }>;
+  ): System<M, N & { [K in NameOf<W>]: InferredKind<M, W, D & V, C, TN, T, E, RN, A, R> }>;
 
   /** Adds the properties, and returns an ordinary spec. `createNode`, `start` and `connect` take it too. */
   spec<
@@ -267,16 +301,19 @@ export interface Runnable<N> {
   readonly kinds?: N | undefined;
 }
 
-/** A value as clients see it: ids and opaque values are strings, and sets are arrays. */
-export type Outside<V> = V extends Id<string> | Opaque<string>
-  ? string
-  : V extends string | number | boolean | null
-    ? V
-    : V extends readonly unknown[]
-      ? { readonly [I in keyof V]: Outside<V[I]> }
-      : V extends Iterable<infer Member>
-        ? readonly Outside<Member>[]
-        : { readonly [K in keyof V as K extends symbol ? string : K]: Outside<V[K]> };
+/** A value as clients see it: ids are strings, opaque values are what their type names, and sets are arrays. */
+export type Outside<V> =
+  V extends Opaque<string, infer T>
+    ? T
+    : V extends Id<string>
+      ? string
+      : V extends string | number | boolean | null
+        ? V
+        : V extends readonly unknown[]
+          ? { readonly [I in keyof V]: Outside<V[I]> }
+          : V extends Iterable<infer Member>
+            ? readonly Outside<Member>[]
+            : { readonly [K in keyof V as K extends symbol ? string : K]: Outside<V[K]> };
 
 /** A method for each request. It resolves to the reply, or to a refusal. */
 export type Calls<N> = N extends Kinds

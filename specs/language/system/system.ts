@@ -15,7 +15,7 @@ import {
 } from "./definition.ts";
 import type { MessageTypes, System } from "./system-types.ts";
 
-const NODE_MEMBERS = ["durable", "volatile", "init", "start", "on", "timers", "requests"];
+const NODE_MEMBERS = ["durable", "volatile", "init", "start", "on", "timers", "requests", "migrate"];
 const RESERVED_FIELDS = ["id", "send", "broadcast", "resetTimer", "up"];
 
 /**
@@ -59,17 +59,30 @@ const buildKind = (systemName: string, who: Untyped, node: Untyped): NodeKind =>
   const name = getKindName(who);
   const location = `${systemName}.${name}`;
   rejectUnknownMembers(location, node, NODE_MEMBERS);
-  const { durable = {}, volatile = {}, init = {}, start, timers = {}, requests = {} } = node;
+  const { durable = {}, volatile = {}, init = {}, start, timers = {}, requests = {}, migrate = {} } = node;
   const on = mapValues(node.on ?? {}, (handler) => (typeof handler === "function" ? { effect: handler } : handler));
-  const kind = { name, ids: typeof who === "string" ? undefined : who, durable, volatile, init, start, on, timers, requests };
+  const kind = {
+    name,
+    ids: typeof who === "string" ? undefined : who,
+    durable,
+    volatile,
+    init,
+    start,
+    on,
+    timers,
+    requests,
+    migrate,
+  };
   const fields = [...Object.keys(durable), ...Object.keys(volatile)];
   const taken = fields.find((field, i) => RESERVED_FIELDS.includes(field) || fields.indexOf(field) !== i);
   if (taken !== undefined) throw new SpecError(`${location}: the name "${taken}" is taken. Rename that field.`);
   rejectUnknownMembers(`${location}.init`, init, Object.keys(getFields(kind)));
   validateHandlers(`${location}.on`, on, ["choose", "effect"]);
-  validateHandlers(`${location}.timers`, timers, ["every", "after", "guard", "choose", "effect"]);
-  validateHandlers(`${location}.requests`, requests, ["args", "reply", "guard", "effect", "until"]);
-  for (const [timer, { every, after }] of Object.entries<Untyped>(timers)) {
+  validateHandlers(`${location}.timers`, timers, ["forEach", "every", "after", "guard", "choose", "effect"]);
+  validateHandlers(`${location}.requests`, requests, ["args", "reply", "guard", "effect", "until", "mayNeverReply"]);
+  for (const [timer, { forEach, every, after }] of Object.entries<Untyped>(timers)) {
+    if (forEach !== undefined && getFields(kind)[forEach]?.kind !== "map")
+      throw new SpecError(`${location}.timers.${timer}: forEach must be the name of a field that is a map.`);
     const delaysMs = [every ?? after].flat();
     if ((every === undefined) === (after === undefined) || !delaysMs.every((ms) => Number.isInteger(ms) && ms > 0))
       throw new SpecError(`${location}.timers.${timer}: give it either every or after, in milliseconds: 100 or [100, 200].`);
@@ -97,8 +110,8 @@ const buildDefinition = (
 ): SystemDefinition => {
   rejectUnknownMembers(`${name}.faults`, faults, ["lose", "duplicate", "reorder", "restart", "stayDown"]);
   const variables = ["network", "history", "waiting", ...kinds.map((kind) => kind.name)];
-  const handlers = kinds.flatMap(({ timers, requests }) => [...Object.keys(timers), ...Object.keys(requests)]);
-  for (const names of [variables, ["lose", "duplicate", ...handlers]]) {
+  const handlers = kinds.map(({ timers, requests }) => ["lose", "duplicate", ...Object.keys(timers), ...Object.keys(requests)]);
+  for (const names of [variables, ...handlers]) {
     const twice = names.find((one, i) => names.indexOf(one) !== i);
     if (twice !== undefined) throw new SpecError(`${name}: the name "${twice}" is taken. Rename that node, timer or request.`);
   }

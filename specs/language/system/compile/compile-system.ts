@@ -5,9 +5,9 @@
 //     requests: { stand }          stand(self, …args)   requests.ts
 //     volatile, start              clientRestarts(self) restarts.ts
 import { mapValues } from "../../generated.ts";
-import { FIRST_EFFECT, OWN_BOUNDS } from "../../process-metadata.ts";
+import { FIRST_EFFECT, INTERNAL, OWN_BOUNDS } from "../../process-metadata.ts";
 import { spec } from "../../spec.ts";
-import { boolean } from "../../types/domain.ts";
+import { boolean, oneOf } from "../../types/domain.ts";
 import { ghost, mapOf, record } from "../../types/state.ts";
 import { rejectUnknownMembers } from "../../unknown-members.ts";
 import { getFields, type NodeKind, type SystemDefinition, type Untyped } from "../definition.ts";
@@ -25,6 +25,9 @@ import { buildTimerFields, compileTimers } from "./timers.ts";
 const PROPERTY_SECTIONS = ["invariants", "steps", "witnesses", "refines", "liveness"];
 const CLAIMS = ["faults", "history", ...PROPERTY_SECTIONS, "fairness", "finitelyOften", "derived", "hidden"];
 
+/** A record needs a field, so a node without any gets one that takes no space, and that reports leave out. */
+const NO_FIELDS = { [INTERNAL]: oneOf("none") };
+
 export const compileSystem = (system: SystemDefinition, claims: Untyped): Untyped => {
   const { name, kinds, faults } = system;
   rejectUnknownMembers(`${name}.spec`, claims, CLAIMS);
@@ -32,7 +35,7 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
   rejectUnknownMembers(`${name}.faults.stayDown`, faults.stayDown, several);
   const { faults: _, history: remembered = [], ...properties } = claims;
   const types = new ModelTypes();
-  const network = buildNetwork(system, types);
+  const network = Object.keys(system.messages).length > 0 ? buildNetwork(system, types) : undefined;
   const compilation: Compilation = { system, types, network, remembered, hasGoals: properties.liveness !== undefined };
 
   const nodes = Object.fromEntries(kinds.map((kind) => [kind.name, buildNodeVariable(compilation, kind)]));
@@ -46,37 +49,42 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
   const timerFields = kinds.flatMap((kind) =>
     Object.keys(buildTimerFields(compilation, kind)).map((field) => `${kind.name}.${field}`),
   );
+  const placeholders = Object.keys(nodes)
+    .filter((kind) => nodes[kind].isEmpty)
+    .map((kind) => `${kind}.${INTERNAL}`);
   const compiled = (spec as Untyped)({
     name,
     state: {
       ...mapValues(nodes, ({ type }) => type),
-      network,
+      ...(network && { network }),
       ...Object.fromEntries(ghosts.map(([key, fields]) => [key, ghost(fields)])),
     },
     init: {
       ...mapValues(nodes, ({ init }) => init),
-      network: [],
+      ...(network && { network: [] }),
       ...Object.fromEntries(ghosts.map(([key, fields]) => [key, mapValues(fields, () => [])])),
     },
     ...(Object.keys(faults.stayDown).length > 0 && { running: mapValues(faults.stayDown, () => (node: Untyped) => node.up) }),
-    actions: Object.assign({}, ...actions, buildNetworkFaults(system, network)),
+    actions: Object.assign({}, ...actions, network && buildNetworkFaults(system, network)),
     // A node that waits for its next request is not stuck. The goals say which states must not last.
     terminal: Object.assign(() => true, { isGenerated: true }),
     assumeProgress: true,
     symmetric: types.symmetric,
     ...properties,
-    hidden: [...(properties.hidden ?? []), ...timerFields],
+    hidden: [...(properties.hidden ?? []), ...timerFields, ...placeholders],
   });
   return { ...compiled, [FIRST_EFFECT]: compileFirstStarts(compilation), [OWN_BOUNDS]: buildSystemBounds(system) };
 };
 
-const buildNodeVariable = (compilation: Compilation, kind: NodeKind): { type: Untyped; init: Untyped } => {
+const buildNodeVariable = (compilation: Compilation, kind: NodeKind): { type: Untyped; init: Untyped; isEmpty: boolean } => {
   const mayStayDown = kind.name in compilation.system.faults.stayDown;
-  const fields = record({
+  const declared = {
     ...(mayStayDown && { up: boolean }),
     ...compilation.types.translateAll(getFields(kind)),
     ...buildTimerFields(compilation, kind),
-  });
+  };
+  const isEmpty = Object.keys(declared).length === 0;
+  const fields = record(isEmpty ? NO_FIELDS : declared);
   const init = getInitialValue(fields, { ...kind.init, up: true });
-  return kind.ids ? { type: mapOf(kind.ids, fields), init: () => init } : { type: fields, init };
+  return kind.ids ? { type: mapOf(kind.ids, fields), init: () => init, isEmpty } : { type: fields, init, isEmpty };
 };

@@ -5,7 +5,8 @@ import type { ModelTypes } from "./model-types.ts";
 export interface Compilation {
   readonly system: SystemDefinition;
   readonly types: ModelTypes;
-  readonly network: Untyped;
+  /** A system without messages has no network, and no variable `network`. */
+  readonly network: Untyped | undefined;
   /** The requests and messages that the author has listed under `history`. */
   readonly remembered: readonly string[];
   readonly hasGoals: boolean;
