@@ -6,9 +6,12 @@ import type { Node } from "@babel/types";
 import { getProcessAction } from "../../specs/language/process-metadata.ts";
 import { getHelperCall } from "../../specs/language/property.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
+import { findSystemStep } from "../../specs/language/system/steps.ts";
 import { readModuleSources, type SourceText } from "../loader/source-text.ts";
 import { basename, relative } from "../platform/files.ts";
 import type { Untyped } from "../runner/schema/schema.ts";
+import { findHandlerCode } from "./handler-code.ts";
 import { findHelperCall } from "./helper-calls.ts";
 import { findInAnyText, findOriginalText } from "./original-text.ts";
 import {
@@ -44,7 +47,11 @@ const findOwnCall = (
   const onLine = possible.filter((call) => call.line === line);
   if (onLine.length === 1) return onLine[0];
   const named = possible.filter(({ name }) => name !== undefined);
-  return named.length === 1 ? named[0] : undefined;
+  if (named.length > 0 || findSystem(spec) === undefined)
+    return named.length === 1 ? named[0] : undefined;
+  // The name of a system may be in another function or file.
+  const methods = possible.filter(({ node }) => node.callee.type === "MemberExpression");
+  return methods.length === 1 ? methods[0] : undefined;
 };
 
 /** Finds the call that created a spec, and the path of its file. */
@@ -102,17 +109,9 @@ export const createDefinitionFinder = (
   let sources: SourceText[] | undefined;
   return (property) => {
     sources ??= putSpecFileFirst(spec.name, readModuleSources(module));
-    const running = sections
-      .map((section) => Reflect.get(spec, section)?.[property])
-      .find((found) => found !== undefined);
-    const { process, step } = getProcessAction(running) ?? {};
-    const name = step?.label ?? property;
-    const entries = sources.flatMap((source) => findEntries(source, spec, name, sections));
-    // Several processes may have a step of this name.
-    const ofProcess = step === undefined ? [] : entries.filter(({ owner }) => owner === process);
-    const entry = chooseEntry(ofProcess.length > 0 ? ofProcess : entries, running);
-    const call = getHelperCall(running);
-    const found = (call && !isWrittenOut(entry) && findHelperCall(sources, call)) || entry;
+    const found =
+      (sections.includes("actions") && findHandler(sources, spec, property)) ||
+      findMember(sources, spec, property, sections);
     if (found === undefined) return undefined;
     const { source, node } = found;
     const says = findCommentAbove(source.text, node);
@@ -126,6 +125,44 @@ export const createDefinitionFinder = (
         findOriginalText(predicate, source.text, node) ?? findInAnyText(predicate, texts),
     };
   };
+};
+
+type Found = { readonly source: SourceText; readonly node: Node };
+
+const findMember = (
+  sources: readonly SourceText[],
+  spec: DeclaredSpec,
+  property: string,
+  sections: readonly string[],
+): Found | undefined => {
+  const running = sections
+    .map((section) => Reflect.get(spec, section)?.[property])
+    .find((found) => found !== undefined);
+  const { process, step } = getProcessAction(running) ?? {};
+  const name = step?.label ?? property;
+  const entries = sources.flatMap((source) => findEntries(source, spec, name, sections));
+  // Several processes may have a step of this name.
+  const ofProcess = step === undefined ? [] : entries.filter(({ owner }) => owner === process);
+  const entry = chooseEntry(ofProcess.length > 0 ? ofProcess : entries, running);
+  const call = getHelperCall(running);
+  return (call && !isWrittenOut(entry) && findHelperCall(sources, call)) || entry;
+};
+
+/** Finds the handler that an action of a system runs. For a restart, that is the node's `start`. */
+const findHandler = (
+  sources: readonly SourceText[],
+  spec: DeclaredSpec,
+  action: string,
+): Found | undefined => {
+  const step = findSystemStep(spec, action);
+  if (step === undefined || !("kind" in step) || step.type === "stop") return undefined;
+  const { kind } = step;
+  const handler =
+    "label" in step
+      ? { kind, label: step.label, code: kind[step.type][step.label].effect }
+      : { kind, label: "start", code: kind.start };
+  const written = findHandlerCode(sources, handler, findSpecCall(sources, spec));
+  return written && { source: written.source, node: written.member };
 };
 
 /**

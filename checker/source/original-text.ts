@@ -50,6 +50,15 @@ export const findOriginalFunction = (compiled: string, source: string): Node | u
   );
 };
 
+/** Lists all functions of the source that have the body of a compiled function. */
+export const listOriginalFunctions = (compiled: string, source: string): Node[] => {
+  const bodies = listBodies(compiled, source).filter((body) => mayContain(source, body));
+  const root = bodies.length > 0 ? parseSource(source) : undefined;
+  return (root ? listDescendants(root) : []).filter(
+    (node) => isFunction(node) && bodies.some((body) => isSameCode(body, node.body)),
+  );
+};
+
 /** Whether the compiled function is this whole function, and not just a part of its body. */
 export const isWrittenAs = (compiled: string, node: Node): boolean =>
   isFunction(node) &&

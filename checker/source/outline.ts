@@ -1,9 +1,9 @@
 // Finds the specs of a source file, and the entries of their sections, in its syntax tree.
 import type { CallExpression, Node, ObjectMember } from "@babel/types";
-import { listChildren } from "../loader/syntax/nodes.ts";
+import { listChildren, listDescendants, stripTypes } from "../loader/syntax/nodes.ts";
 import { parseSource } from "../loader/syntax/parse.ts";
 
-/** A call of `spec({ ... })` or `program({ ... })`. */
+/** A call of `spec({ ... })` or `program({ ... })`, or the `.spec({ ... })` that ends a system. */
 export interface SpecCall {
   readonly node: CallExpression;
   readonly line: number;
@@ -49,7 +49,7 @@ const readOutline = (tree: Node, sections: readonly string[]): Outline => {
     isInMutant: boolean,
     owner?: string,
   ): void => {
-    const ownCall = node.type === "CallExpression" ? toSpecCall(node) : undefined;
+    const ownCall = node.type === "CallExpression" ? toSpecCall(node, tree) : undefined;
     if (ownCall) calls.push(ownCall);
     const call = ownCall ?? outerCall;
     // A mutant has an `actions` section too, whose deliberate bugs must not be quoted as the spec.
@@ -64,16 +64,43 @@ const readOutline = (tree: Node, sections: readonly string[]): Outline => {
   return { calls, entries };
 };
 
-const toSpecCall = (node: CallExpression): SpecCall | undefined => {
-  const [callee, [definition]] = [getCalleeName(node), node.arguments];
-  if ((callee !== "spec" && callee !== "program") || definition?.type !== "ObjectExpression")
-    return undefined;
-  const name = definition.properties.find((member) => getDeclaredName(member) === "name");
+const toSpecCall = (node: CallExpression, tree: Node): SpecCall | undefined => {
+  if (!["spec", "program"].includes(getCalleeName(node) ?? "")) return undefined;
+  const { callee } = node;
+  const isMethod = callee.type === "MemberExpression";
+  const [definition] = ((isMethod && findSystemCall(callee.object, tree)) || node).arguments;
+  const isLiteral = definition?.type === "ObjectExpression";
+  if (!isLiteral && !(isMethod && getCalleeName(node) === "spec")) return undefined;
+  const name = isLiteral && definition.properties.find((one) => getDeclaredName(one) === "name");
   return {
     node,
-    line: node.loc!.start.line,
-    name: name?.type === "ObjectProperty" ? getLiteralText(name.value) : undefined,
+    // A stack trace has the line of the method's name, and not the first line of its chain.
+    line: (isMethod ? callee.property : node).loc!.start.line,
+    name: name && name.type === "ObjectProperty" ? getLiteralText(name.value) : undefined,
   };
+};
+
+/** Recognizes `.node(who, definition)`. */
+export const isNodeCall = (node: Node): node is CallExpression =>
+  node.type === "CallExpression" &&
+  node.callee.type === "MemberExpression" &&
+  getCalleeName(node) === "node" &&
+  node.arguments.length === 2;
+
+/** Follows a chain of `.node(…)` back to its `system(…)`, also through the variables of the file. */
+const findSystemCall = (written: Node, tree: Node): CallExpression | undefined => {
+  const node = stripTypes(written);
+  if (node.type === "Identifier") {
+    const declaration = listDescendants(tree)
+      .filter((one) => one.type === "VariableDeclarator")
+      .findLast((one) => getDeclaredName(one) === node.name && one.end! < node.start!);
+    return declaration?.init ? findSystemCall(declaration.init, tree) : undefined;
+  }
+  if (node.type !== "CallExpression") return undefined;
+  if (getCalleeName(node) === "system") return node;
+  return node.callee.type === "MemberExpression" && getCalleeName(node) === "node"
+    ? findSystemCall(node.callee.object, tree)
+    : undefined;
 };
 
 /** Lists the members of the outermost object literals, including `...(flag && { member })`. */

@@ -39,6 +39,8 @@ const KEY_LISTERS = [
   "Reflect.ownKeys",
 ];
 
+const OBJECT_WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|deleteProperty)$/;
+
 /** Returns undefined if nothing is known about the function. `name` may be `Object.keys`. */
 export const callFunction = (name: string, site: CallSite): Value | undefined => {
   const values = site.args.map(({ value }) => value);
@@ -46,6 +48,10 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
   if (first === undefined) return undefined;
   if (KEY_LISTERS.includes(name))
     site.seen.keyListings.push({ node: site.node, lister: name.split(".")[1], map: site.args[0] });
+  if (OBJECT_WRITERS.test(name)) {
+    const { node, scope, args, seen } = site;
+    seen.possibleWrites.push({ node, scope, target: args[0], operation: name, isVariable: false });
+  }
   switch (name) {
     // These build a property from predicates of the state, so the result stands for those.
     case "implies":
@@ -99,6 +105,7 @@ const compare = (site: CallSite, a: Operand, b: Operand, by: Comparison["by"]): 
 };
 
 const ARRAY_WRITES = ["push", "unshift", "pop", "shift", "splice"];
+const ARRAY_EDITS = ["sort", "reverse", "fill", "copyWithin"];
 const INSERTIONS = ["push", "unshift", "splice", "fill", "copyWithin", "send", "reply"];
 const COLLECTION_WRITES = ["add", "set", "delete", "clear"];
 
@@ -197,12 +204,15 @@ const noteWrite = (
   const { value } = receiver;
   const origin = getOrigin(value);
   const isCollection = origin?.node.type === "NewExpression";
-  if (!ARRAY_WRITES.includes(name) && !(isCollection && COLLECTION_WRITES.includes(name))) return;
-  for (const argument of args) markAsStored(argument.value);
+  const isCertain =
+    ARRAY_WRITES.includes(name) || (isCollection && COLLECTION_WRITES.includes(name));
+  if (!isCertain && ![...COLLECTION_WRITES, ...ARRAY_EDITS].includes(name)) return;
+  if (isCertain) for (const argument of args) markAsStored(argument.value);
   // An imported `Stack.push(s.stack, item)` writes to its argument.
   const takesState = args.length > 0 && hasType(args[0].value, isComposite);
   if (origin === undefined && takesState) return;
-  seen.writes.push({ node, scope, target: receiver, operation: name, isVariable: false });
+  const writes = isCertain ? seen.writes : seen.possibleWrites;
+  writes.push({ node, scope, target: receiver, operation: name, isVariable: false });
 };
 
 export const markAsStored = (value: Value): void => {

@@ -159,6 +159,7 @@ export class Interpreter {
       case "ArrowFunctionExpression":
       case "FunctionExpression":
       case "FunctionDeclaration":
+      case "ObjectMethod":
         return this.#createClosure(node, scope);
       case "ObjectExpression":
         return { ...this.#createObject(node.properties, scope), origin: createOrigin(node, scope) };

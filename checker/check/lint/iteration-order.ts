@@ -1,5 +1,7 @@
 // Words what the audit has found about the order of loops (model/audit/order-audit.ts).
+
 import type { AnySpec } from "../../../specs/language/index.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import { getOrderDependencies, type OrderDependency } from "../../model/audit/order-audit.ts";
 import { findThrowLocation } from "../../source/error-location.ts";
 
@@ -11,9 +13,10 @@ const describeDependency = ({ kind, source }: OrderDependency): string =>
     ? `the result depends on the order of ${source}, which is iterated in declared order, while a Set or a Map has the order of insertion. If you mean a fixed order, sort without ties or loop over the domain, as in Key.values. Otherwise keep the order in a list, or choose with a parameter.`
     : `this loop changes ${source}, and a Set or a Map would give another result: it visits added members last, and skips removed ones. Loop over a copy, as in [...members], or keep the remaining work in an array.`;
 
+/** A running node iterates as the check does, so a system may depend on that order. */
 export const listOrderWarnings = (spec: AnySpec, cwd: string): string[] => [
   ...new Set(
-    getOrderDependencies(spec).map(
+    (findSystem(spec) ? [] : getOrderDependencies(spec)).map(
       (found) =>
         `${findThrowLocation(found.stack, cwd) ?? spec.name}: ${found.isNetwork ? describeMessageOrder(found) : describeDependency(found)}`,
     ),

@@ -1,7 +1,9 @@
 // Finds the writes of steps that do not reach the state, and jumps that do not end their step.
 import type { Node } from "@babel/types";
 import {
+  getMemberName,
   getText,
+  isCall,
   isMember,
   listDescendants,
   quote,
@@ -13,12 +15,25 @@ import { getOrigin, type Value } from "./values.ts";
 
 export const findLostWrites = ({ writes }: Observations): Mistake[] =>
   writes.flatMap((write) => {
-    const problem = describeOutsideWrite(write) ?? describeParameterWrite(write);
+    const problem =
+      isOutsideWrite(write) && !fillsCache(write)
+        ? `${quote(write.target.node)} is outside the state, so the checker does not keep a value of it for each order of the steps. Move it into state, or the locals of a process.`
+        : describeParameterWrite(write, "the whole state", "s");
+    return problem === undefined ? [] : { node: write.node, text: problem };
+  });
+
+/** The same for a system, whose nodes could use such a variable to see each other. */
+export const findSharedWrites = ({ writes, possibleWrites }: Observations): Mistake[] =>
+  [...writes, ...possibleWrites].flatMap((write) => {
+    const problem =
+      isOutsideWrite(write) && !fillsCacheByArgument(write)
+        ? `${quote(write.target.node)} is outside the node. All nodes would share it in the check, but real nodes share nothing. Make it a field under durable or volatile, and send what another node needs in a message.`
+        : describeParameterWrite(write, "the node", "me");
     return problem === undefined ? [] : { node: write.node, text: problem };
   });
 
 /** Finds `sent.push(email)` for an array that all orders of the steps share. */
-const describeOutsideWrite = (write: Write): string | undefined => {
+const isOutsideWrite = (write: Write): boolean => {
   const { scope, target, isVariable } = write;
   const root = getRoot(target.node);
   const name = quote(root);
@@ -27,11 +42,14 @@ const describeOutsideWrite = (write: Write): string | undefined => {
   const isOutsideVariable = binding === undefined ? name === "globalThis" : !binding.scope.isInStep;
   const isOutsideObject =
     !isVariable && (isOutside(target.value) || (binding && isOutside(binding.getValue())));
-  if (!(isOutsideVariable || isOutsideObject) || fillsCache(write)) return undefined;
-  return `${quote(target.node)} is outside the state, so the checker does not keep a value of it for each order of the steps. Move it into state, or the locals of a process.`;
+  return Boolean(isOutsideVariable || isOutsideObject);
 };
 
-const getRoot = (node: Node): Node => (isMember(node) ? getRoot(stripTypes(node.object)) : node);
+/** The root of `inboxes.get(id).unread` is `inboxes`. */
+const getRoot = (node: Node): Node => {
+  const member = isCall(node) && getMemberName(node.callee) === "get" ? node.callee : node;
+  return isMember(member) ? getRoot(stripTypes(member.object)) : node;
+};
 
 /** A helper may remember its results, and is still a function of its arguments. */
 const fillsCache = ({ scope: { call }, target, operation }: Write): boolean => {
@@ -43,8 +61,21 @@ const fillsCache = ({ scope: { call }, target, operation }: Write): boolean => {
   return operation === "set" && helper.includes(`${cache}.get(`) && helper.includes("return ");
 };
 
+/** A table that stores more than its key determines could carry a value from one node to another. */
+const fillsCacheByArgument = (write: Write): boolean => {
+  const [parameter, ...others] = write.scope.call?.node.params ?? [];
+  if (parameter?.type !== "Identifier" || others.length > 0) return false;
+  const cache = quote(write.target.node);
+  const starts = [`${cache}[${parameter.name}]`, `${cache}.set(${parameter.name},`];
+  return fillsCache(write) && starts.some((start) => getText(write.node).startsWith(start));
+};
+
 /** Finds `({ sold }) => { sold++; }` and `(s) => { s = { ... }; }`. */
-const describeParameterWrite = ({ scope, target, isVariable }: Write): string | undefined => {
+const describeParameterWrite = (
+  { scope, target, isVariable }: Write,
+  whole: string,
+  parameter: string,
+): string | undefined => {
   if (!isVariable || target.node.type !== "Identifier") return undefined;
   const { name } = target.node;
   const { call, node } = scope.find(name)?.scope ?? {};
@@ -53,7 +84,7 @@ const describeParameterWrite = ({ scope, target, isVariable }: Write): string | 
   if (state.type === "Identifier" && state.name === name)
     return `assigning ${name} does not change the state. Assign its fields: ${name}.count = ...`;
   if (state.type === "ObjectPattern" && state.properties.map(getDeclaredName).includes(name))
-    return `${name} is a copy, so assigning it does not change the state. Take the whole state: (s) => { s.${name} = ...; }`;
+    return `${name} is a copy, so assigning it does not change the state. Take ${whole}: (${parameter}) => { ${parameter}.${name} = ...; }`;
   return undefined;
 };
 

@@ -15,8 +15,8 @@ import { type Constant, getString, hasType } from "./values.ts";
 export interface SpecSource {
   /** The files whose code the spec uses, including its own. */
   readonly programs: readonly Node[];
-  /** The call of `spec` or `program`. */
-  readonly call: CallExpression;
+  /** The call of `spec` or `program`. The handlers of a system are read even if it is not found. */
+  readonly call: CallExpression | undefined;
   /** The texts of the other files of the spec's module, which may declare its types. */
   readonly otherTexts: readonly string[];
 }
@@ -42,7 +42,7 @@ export const findMisspellings = (seen: Observations, source: SpecSource): Mistak
 
       declarations ??= new Declarations(source, seen);
       // A helper outside the spec may also serve another spec.
-      const isCertain = contains(source.call, node) && declarations.isFixed(strings);
+      const isCertain = source.call && contains(source.call, node) && declarations.isFixed(strings);
       if (!isCertain && declarations.mayDeclare(word, node)) return;
       if (hasIds && strings.length === 0) return { node, text: describeIdString(quoted) };
       const name = quote(subject);

@@ -63,6 +63,8 @@ export class Observations {
   /** The comparisons of `typeof subject` with the name of a type. */
   readonly typeTests: (Pick<Comparison, "node" | "scope"> & { readonly subject: Node })[] = [];
   readonly writes: Write[] = [];
+  /** Calls such as `set` and `sort`, which write unless their object is of some other class. */
+  readonly possibleWrites: Write[] = [];
   readonly discarded: Discarded[] = [];
   /** The function behind each call that the interpreter could follow. */
   readonly callees: Map<Node, Value> = new Map();

@@ -5,8 +5,10 @@
 // This runs at the shop, and node-state.ts tells that `bank.charged` is the bank's. A read alone is
 // no mistake, because the value may only go into a ghost variable. So the step is taken again, with
 // the other nodes as they are in other states. It is a mistake if the step then does something else.
+
 import { equal } from "../../../specs/language/equal.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { getRelativeTime, type Model, type ModelAction } from "../../model/definition/model.ts";
 import { applyAction, isActionEnabled } from "../../model/semantics/step.ts";
@@ -35,6 +37,8 @@ interface Peek {
 export const listPeekingHandlers = (searched: Instance<AnySpec>, cwd: string): string[] => {
   // The functions of a searched model are wrapped in others, which read more than the author's do.
   const instance = getRelativeTime(searched)?.original ?? searched;
+  // The handlers of a system are given only their own node.
+  if (findSystem(instance.spec) !== undefined) return [];
   if (!Object.values<Untyped>(instance.spec.state).some(({ kind }) => kind === "network"))
     return [];
   const model = buildModel(instance, undefined, false);

@@ -66,7 +66,7 @@ export const visitSpec = (interpreter: Interpreter, literal: Value, spec: AnySpe
 };
 
 /** Returns a member of an object, also if a condition chooses among several objects. */
-const select = (owner: Value, name: string): Value =>
+export const select = (owner: Value, name: string): Value =>
   joinValues(listOptions(owner).map((option) => getMember(option, name)));
 
 /** Lists the members of an object. A computed name is given as "". */
@@ -75,7 +75,7 @@ const listMembers = (owner: Value): (readonly [name: string, value: Value])[] =>
     .flatMap((option) => (option.kind === "object" ? [...option.members] : []))
     .map(([name, value]) => [typeof name === "string" ? name : "", value]);
 
-const describeParameters = (params: Untyped = {}): Record<string, Value> =>
+export const describeParameters = (params: Untyped = {}): Record<string, Value> =>
   Object.fromEntries(Object.keys(params).map((name) => [name, describeParameter(params[name])]));
 
 const describeParameter = (declared: Untyped): Value => {

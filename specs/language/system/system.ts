@@ -37,17 +37,17 @@ export const system = <const M extends MessageTypes>(declared: {
   readonly messages: M;
 }): System<M, Record<never, never>> => {
   rejectUnknownMembers("system", declared, ["name", "version", "messages"]);
-  // Reports find the source of a spec from this stack, so it must start in the author's file.
-  const location = new Error("declared here");
-  (Error as Untyped).captureStackTrace?.(location, system);
-  return createSystem({ ...declared, location }, []);
+  return createSystem(declared, []);
 };
 
 const createSystem = (declared: Untyped, kinds: readonly NodeKind[]): Untyped => ({
   node: (who: Untyped, node: Untyped) => createSystem(declared, [...kinds, buildKind(declared.name, who, node)]),
-  spec: (claims: Untyped = {}) => {
+  spec: function finish(claims: Untyped = {}) {
+    // Reports find the source of the properties from this stack, so it must start in the author's file.
+    const location = new Error("declared here");
+    (Error as Untyped).captureStackTrace?.(location, finish);
     const definition = buildDefinition(declared, kinds, claims.faults ?? {});
-    return { ...compileSystem(definition, claims), [SYSTEM]: definition, [DECLARED]: declared.location };
+    return { ...compileSystem(definition, claims), [SYSTEM]: definition, [DECLARED]: location };
   },
 });
 

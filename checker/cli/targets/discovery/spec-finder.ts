@@ -55,6 +55,8 @@ export interface MissingImport {
   readonly isExported: boolean;
 }
 
+const declaresSpec = (name: string): boolean => ["spec", "program", "system"].includes(name);
+
 /** Remembers the files that it has read, so create one for each command. */
 export class SpecFinder {
   readonly #graph = new ImportGraph();
@@ -94,8 +96,7 @@ export class SpecFinder {
 
   /** An index file may import a spec whose exports none of the `users` ever touches. */
   #isUnusedSpec(module: ProjectModule, users: ReadonlySet<ProjectModule>): boolean {
-    if (!this.#listImportedNames(module).some((name) => name === "spec" || name === "program"))
-      return false;
+    if (!this.#listImportedNames(module).some(declaresSpec)) return false;
     const names = this.#getFlows(module)!.exports;
     if (names.size === 0 || names.has(ANY_NAME)) return false;
     return [...collectImporters([module])].every((user) => {
@@ -166,8 +167,7 @@ export class SpecFinder {
     const module = this.#graph.add(path);
     if (module === undefined) return undefined;
     const traces = [this.#instances, this.#scenarios].map(({ traces }) => traces.get(module));
-    const definesSpec = () =>
-      this.#listImportedNames(module).some((name) => name === "spec" || name === "program");
+    const definesSpec = () => this.#listImportedNames(module).some(declaresSpec);
     const isCandidate = this.#candidates.has(module);
     return {
       realPath: module.path,

@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { findSpecMistakes } from "../../../../checker/check/lint/spec-mistakes.ts";
 import * as language from "../../../../specs/language/index.ts";
+import { findSystem } from "../../../../specs/language/system/definition.ts";
 import { blocks } from "../../../docs/pages.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /**
- * Runs the source of a file, and returns the specs that it builds and their mistakes. Every import
+ * Runs the source of a file, and returns the specs that it builds, the systems that it exports, and their mistakes. Every import
  * gives the language, unless it is among `modules`. `files` are saved beside it.
  */
 export const examineSource = (
@@ -37,6 +38,7 @@ export const examineSource = (
   const { code } = transformSync(source, { loader: "ts", format: "cjs", define });
   const module = { exports: {} };
   new Function("require", "module", code)((name: string) => modules[name] ?? quorate, module);
+  specs.push(...Object.values<language.AnySpec>(module.exports).filter(findSystem));
   const found = specs.map((one) => findSpecMistakes(file, one, folder));
   const mistakes = found.flatMap((one) => one.mistakes);
   return {
