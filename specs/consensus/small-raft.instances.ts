@@ -1,0 +1,60 @@
+// The sizes at which the small Raft is checked, and mutants that each remove one of its rules.
+import { instancesOf, mutant } from "../language/index.ts";
+import { smallRaft } from "./small-raft.ts";
+
+export { smallRaft };
+
+const instance = instancesOf(import.meta.url);
+
+/** With a batch of one, a follower can have a part of the leader's log. */
+export const two = instance(smallRaft, { nodes: 2, entries: 2, batch: 1 }, { name: "two" });
+export const three = instance(smallRaft, { nodes: 3, entries: 1 }, { name: "three" });
+export const twoEntries = instance(smallRaft, { nodes: 3, entries: 2 }, { name: "two-entries", default: false });
+
+export const votesTwice = mutant(two, "a node votes for every candidate", {
+  actions: { onAsk: { effect: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } },
+  breaks: "oneLeaderPerTerm",
+});
+
+export const ignoresLog = mutant(three, "a node votes for a candidate whose log is behind", {
+  actions: {
+    onAsk: {
+      effect(me, m) {
+        if (m.term <= me.term) return;
+        me.term = m.term;
+        me.role = "follower";
+        me.votedFor = m.from;
+        me.send(m.from, { type: "Vote", term: m.term });
+      },
+    },
+  },
+  breaks: "acknowledgedSurvives",
+});
+
+export const commitsAlone = mutant(three, "a leader commits what only it has stored", {
+  actions: {
+    append: {
+      effect(me, { value }) {
+        me.log.push({ term: me.term, value });
+        me.commit = me.log.length;
+        return { index: me.log.length - 1, term: me.term };
+      },
+    },
+  },
+  breaks: "acknowledgedSurvives",
+});
+
+export const keepsConflict = mutant(three, "a follower keeps an entry that conflicts with the leader's", {
+  actions: {
+    onAppend: {
+      effect(me, m) {
+        if (m.term !== me.term) return;
+        me.log.push(...m.entries.slice(me.log.length - m.index));
+        const length = m.index + m.entries.length;
+        me.commit = Math.max(me.commit, Math.min(m.commit, length));
+        me.send(m.from, { type: "Stored", term: m.term, length });
+      },
+    },
+  },
+  breaks: "committedIsAcknowledged",
+});
