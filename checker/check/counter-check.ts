@@ -4,15 +4,17 @@ import { withRaisedCounters } from "../../specs/language/types/raised-counters.t
 import { isTick } from "../model/definition/clock-guards.ts";
 import { getRelativeTime, type Model } from "../model/definition/model.ts";
 import { listNetworksWithRoom, listRoomBounds } from "../model/definition/network-room.ts";
+import { canWiden } from "../model/definition/wide-system.ts";
 import { liftFaultBound } from "../model/semantics/fault-bound.ts";
 import { listRisingCounters } from "../model/state/counters.ts";
 import type { CheckOptions } from "../result.ts";
 import { runInSlices } from "../search/run-search.ts";
+import type { CounterRun, RunFailure } from "../simulate/counters/counter-run.ts";
 import { type Evidence, STOP_MESSAGES } from "./evidence.ts";
 import { addSideViolations } from "./side-violations.ts";
 import { decideVerdict } from "./verdict.ts";
 
-const NO_SEARCH = { bytes: 0, recover: (): void => {} };
+export const NO_SEARCH = { bytes: 0, recover: (): void => {} };
 
 /** Returns the evidence, with what the runs have found. */
 export const checkRaisedCounters = async (
@@ -23,6 +25,8 @@ export const checkRaisedCounters = async (
   const { cause } = decideVerdict(model, evidence);
   if (cause !== "proof" && cause !== "open") return evidence;
   if (listRisingCounters(model.variables).length === 0) return evidence;
+  // A system gets runs of its own (system-runs.ts), but only these can find a goal that is out of reach.
+  if (canWiden(model.instance) && model.liveness.length === 0) return evidence;
   if (evidence.isExhaustive && Object.values(evidence.counts.cut).every((steps) => steps === 0))
     return evidence;
   const { Climbs } = await import("../simulate/counters/climb.ts");
@@ -50,9 +54,15 @@ export const checkRaisedCounters = async (
   }
   const { summary, failing } = value!;
   if (failing === undefined) return { ...spent, raisedCounters: summary };
+  return addRunFailure(spent, ...failing);
+};
 
-  const [{ states, steps }, failure] = failing;
-  const failed = { ...spent, strength: undefined, isBeyondCounters: true };
+export const addRunFailure = (
+  evidence: Evidence,
+  { states, steps }: CounterRun,
+  failure: RunFailure,
+): Evidence => {
+  const failed = { ...evidence, strength: undefined, isBeyondCounters: true };
   if (failure.kind === "error")
     return { ...failed, error: { thrown: failure.thrown, run: () => states } };
   const finding = {

@@ -15,6 +15,7 @@ export const giveRoomForSteps = (
   instance: Instance<AnySpec>,
   room: NetworkRoom | undefined,
 ): Instance<AnySpec> => {
+  if (room?.isWide) return applyRoom(instance, room);
   const mayLose = room
     ? room.whenFull === "lose"
     : listNetworksWithRoom(instance).some(({ assumeRoom }) => assumeRoom);

@@ -24,6 +24,7 @@ import { buildVariables, findVariable } from "../../runner/schema/variables.ts";
 import { compareQueues } from "../../runner/state/networks.ts";
 import { listLeaves } from "../state/leaves.ts";
 import type { WithinBound } from "./model.ts";
+import { widenInstance } from "./wide-system.ts";
 
 type AnyInstance = Instance<AnySpec>;
 
@@ -35,6 +36,9 @@ interface SizedInstance extends AnyInstance {
 
 /** For code that only uses plain states, in which unused room costs nothing. */
 export const AMPLE_ROOM: NetworkRoom = { size: MAX_CAPACITY, whenFull: "overflow" };
+
+/** For the random runs that end the check of a system. */
+export const WIDE_ROOM: NetworkRoom = { size: 32, whenFull: "cut", isWide: true };
 
 /** Returns the declared instance of a copy that `applyRoom` has made, and any other instance as it is. */
 export const removeRoom = (instance: AnyInstance): AnyInstance =>
@@ -58,8 +62,9 @@ export const listNetworksWithRoom = ({ spec }: AnyInstance): NetworkSchema[] =>
  * Returns a copy of the instance in which each network that has room holds at least `room.size`
  * messages. Returns the instance itself if there is nothing to change, or if it is such a copy already.
  */
-export const applyRoom = (instance: AnyInstance, room: NetworkRoom | undefined): AnyInstance => {
-  if (room === undefined || instance?.kind !== "instance" || getRoom(instance)) return instance;
+export const applyRoom = (declared: AnyInstance, room: NetworkRoom | undefined): AnyInstance => {
+  if (room === undefined || declared?.kind !== "instance" || getRoom(declared)) return declared;
+  const instance = room.isWide ? widenInstance(declared) : declared;
   const roomBounds: WithinBound[] = [];
   const resizeVariable = (type: Schema, name: string): Schema => {
     if (room.whenFull === "overflow" || !hasRoom(type) || type.discipline === "sent")
@@ -84,8 +89,8 @@ export const applyRoom = (instance: AnyInstance, room: NetworkRoom | undefined):
     state: updateEach(state, resizeVariable),
     refines: refines && updateEach(refines, resizeRefinement),
   });
-  if (spec === instance.spec) return instance;
-  return { ...instance, spec, declared: instance, room, roomBounds } as SizedInstance;
+  if (spec === declared.spec) return declared;
+  return { ...instance, spec, declared, room, roomBounds } as SizedInstance;
 };
 
 const enlarge = (type: Schema, size: number): Schema => {

@@ -47,7 +47,7 @@ export const formatTestFile = (
     ...(why?.forced?.length ? [`    forced: ${formatLiteral(why.forced)},`] : []),
     ...(isUnfinishable(trace) ? ["    cannotFinish: true,"] : []),
     ...(trace.beyondCounters ? ["    beyondCounters: true,"] : []),
-    ...(trace.room && (trace.room.whenFull === "lose" || trace.why?.waiting)
+    ...(trace.room && (trace.room.whenFull === "lose" || trace.room.isWide || trace.why?.waiting)
       ? [`    room: ${formatLiteral({ ...trace.room })},`]
       : []),
     "  });",

@@ -11,7 +11,7 @@
 // Each climb gives the actions other weights, so that some have many faults and others few. All steps are
 // real steps of the reference semantics, taken with the counters raised.
 import { MAX_RAISED_COUNTER } from "../../../specs/language/types/raised-counters.ts";
-import type { Model } from "../../model/definition/model.ts";
+import type { Arguments, Model } from "../../model/definition/model.ts";
 import { type CounterField, listRisingCounters } from "../../model/state/counters.ts";
 import { createRandom, type Random } from "../../platform/random.ts";
 import type { RaisedCounters } from "../../result.ts";
@@ -30,7 +30,26 @@ const WALK_LENGTHS = [8, 8, 16, 16, 32, 32, 64, 64];
 const DETOUR = { oneIn: 3, length: 16 };
 const WEIGHTS = [1, 4, 4, 16];
 
+/** What a system does otherwise than a spec (../nodes/). */
+export interface ClimbPlan {
+  /** The numbers to raise. */
+  readonly fields: readonly CounterField[];
+  /** The steps of all runs together. By default they depend on the number of fields. */
+  readonly steps?: number;
+  /** The number of steps after each climb. A request may raise a number at once, before it has had any effect. */
+  readonly lastWalkLength?: number;
+  /** Returns the choices that a step of this run tries, in order. */
+  readonly selectChoices?: (
+    choices: readonly Arguments[],
+    random: Random,
+    run: number,
+  ) => readonly Arguments[];
+  /** Checks a run that has ended without a failure, and throws if it finds one. */
+  readonly confirm?: (run: CounterRun) => void;
+}
+
 export class Climbs {
+  readonly #plan: ClimbPlan;
   readonly #model: Model;
   readonly #counters: readonly CounterField[];
   readonly #highest: Record<string, number> = {};
@@ -39,11 +58,12 @@ export class Climbs {
   #cutRuns = 0;
 
   /** The model must not be bounded by its counters. */
-  constructor(model: Model) {
+  constructor(model: Model, plan: ClimbPlan = { fields: listRisingCounters(model.variables) }) {
     this.#model = model;
-    this.#counters = listRisingCounters(model.variables);
+    this.#plan = plan;
+    this.#counters = plan.fields;
     const steps = STEPS_PER_COUNTER * this.#counters.length;
-    this.#stepsLeft = Math.min(Math.max(steps, MIN_STEPS), MAX_STEPS);
+    this.#stepsLeft = plan.steps ?? Math.min(Math.max(steps, MIN_STEPS), MAX_STEPS);
   }
 
   get summary(): RaisedCounters {
@@ -52,18 +72,27 @@ export class Climbs {
 
   /** Returns the first run that fails. */
   *search(): Generator<void, [CounterRun, RunFailure] | undefined> {
-    const { length } = this.#counters;
+    const length = Math.max(1, this.#counters.length);
     while (this.#stepsLeft > 0) {
       const random = createRandom(SEED, this.#runs);
       const counter = this.#counters[this.#runs % length];
       const height = HEIGHTS[Math.floor(this.#runs++ / length) % HEIGHTS.length];
       const initial = random.below(this.#model.initials.length);
       const run = new CounterRun(this.#model, initial);
-      const failure = yield* this.#climb(run, counter, counter.bound + height, random);
+      const stuck = counter && (yield* this.#climb(run, counter, counter.bound + height, random));
+      const { lastWalkLength = 0 } = this.#plan;
+      if (stuck === undefined)
+        yield* this.#walk(run, lastWalkLength, this.#drawWeights(random), random, () => false);
+      const failure = stuck ?? run.failure;
       if (run.hasOutgrownSize) this.#cutRuns++;
       if (failure !== undefined) return [run, failure];
+      this.#plan.confirm?.(run);
     }
     return undefined;
+  }
+
+  #drawWeights(random: Random): number[] {
+    return this.#model.actions.map(() => WEIGHTS[random.below(WEIGHTS.length)]);
   }
 
   *#climb(
@@ -72,7 +101,7 @@ export class Climbs {
     height: number,
     random: Random,
   ): Generator<void, RunFailure | undefined> {
-    const drawWeights = () => this.#model.actions.map(() => WEIGHTS[random.below(WEIGHTS.length)]);
+    const drawWeights = () => this.#drawWeights(random);
     let weights = drawWeights();
     let level = counter.readHighest(run.state);
     const hasRisen = (): boolean => counter.readHighest(run.state) > level;
@@ -106,9 +135,12 @@ export class Climbs {
     random: Random,
     isOver: () => boolean,
   ): Generator<void, void> {
+    const { selectChoices } = this.#plan;
+    const select =
+      selectChoices && ((all: readonly Arguments[]) => selectChoices(all, random, this.#runs));
     for (let step = 0; step < length && !isOver(); step++) {
       this.#stepsLeft--;
-      if (!run.takeRandomStep(weights, random) || run.failure !== undefined) return;
+      if (!run.takeRandomStep(weights, random, select) || run.failure !== undefined) return;
       for (const { name, readHighest } of this.#counters)
         this.#highest[name] = Math.max(this.#highest[name] ?? 0, readHighest(run.state));
       yield;

@@ -2,6 +2,7 @@
 // Call everything here with the counters raised.
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import { MAX_RAISED_COUNTER } from "../../../specs/language/types/raised-counters.ts";
 import { FAULT_BOUND, type Model, type ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
@@ -9,9 +10,10 @@ import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { listOwedGoals } from "../../model/semantics/owed-goals.ts";
 import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
 import { getFinishingGoal, isStuck } from "../../model/semantics/reachability.ts";
-import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import { listNumberFields } from "../../model/state/numbers.ts";
 import type { Random } from "../../platform/random.ts";
+import { tryPredicate } from "../../runner/call-spec.ts";
 import { isCausedByBound, runWithoutLimits } from "../../runner/schema/bounds.ts";
 import { buildState } from "../../runner/state/build-state.ts";
 import type { PlainState } from "../../runner/state/plain-state.ts";
@@ -25,9 +27,17 @@ const MAX_WAY_STATES = 200;
 
 export type RunFailure =
   | Pick<Finding, "kind" | "property" | "goal" | "choice">
-  | { readonly kind: "error"; readonly property: ""; readonly thrown: SpecError };
+  | {
+      readonly kind: "error";
+      readonly property: "";
+      readonly thrown: SpecError;
+      /** The step that has thrown, unless the error came from listing the choices. */
+      readonly step: ChosenStep | undefined;
+    };
 
 export type ChosenStep = Pick<RunStep, "action" | "args">;
+
+type SelectChoices = (choices: readonly RunStep["args"][]) => readonly RunStep["args"][];
 
 export class CounterRun {
   readonly steps: RunStep[] = [];
@@ -101,7 +111,7 @@ export class CounterRun {
   }
 
   /** `weights` has an entry for each action. Returns false if no step can be taken. */
-  takeRandomStep(weights: readonly number[], random: Random): boolean {
+  takeRandomStep(weights: readonly number[], random: Random, select?: SelectChoices): boolean {
     // Sorting by these keys draws the actions without replacement, each by its weight.
     const keys = weights.map((weight) => -Math.log(1 - random.fraction()) / weight);
     const rotate = <T>(choices: readonly T[]): T[] => {
@@ -110,23 +120,22 @@ export class CounterRun {
     };
     return this.#model.actions
       .toSorted((one, other) => keys[one.index] - keys[other.index])
-      .some((action) => this.#tryAction(action, rotate));
+      .some((action) => this.#tryAction(action, select ?? rotate));
   }
 
   /** Takes the first of the selected choices that is possible. An error of the spec counts as a step. */
-  #tryAction(
-    action: ModelAction,
-    select: (choices: readonly RunStep["args"][]) => readonly RunStep["args"][],
-  ): boolean {
+  #tryAction(action: ModelAction, select: SelectChoices): boolean {
     const { length, state } = this;
+    let step: ChosenStep | undefined;
     try {
-      return select(listArguments(this.#model, action, state)).some(
-        (args) => isActionEnabled(this.#model, action, state, args) && this.#take({ action, args }),
-      );
+      return select(listArguments(this.#model, action, state)).some((args) => {
+        step = { action, args };
+        return isActionEnabled(this.#model, action, state, args) && this.#take(step);
+      });
     } catch (thrown) {
       if (!(thrown instanceof SpecError)) throw thrown;
-      if (!isAboutSize(thrown)) {
-        this.failure = { kind: "error", property: "", thrown };
+      if (!isAboutSize(thrown) || (step && leavesRealRange(this.#model, state, step))) {
+        this.failure = { kind: "error", property: "", thrown, step };
         return true;
       }
       this.hasOutgrownSize = true;
@@ -206,6 +215,24 @@ const isAboutSize = (error: unknown): boolean =>
   isCausedByBound(error) ||
   error instanceof StateReadError ||
   (error instanceof Error && isAboutSize(error.cause));
+
+/** In a spec a `range` may only keep the model small. In a system it is a real limit, at which a running node stops. */
+const leavesRealRange = (
+  model: Model,
+  state: PlainState,
+  { action, args }: ChosenStep,
+): boolean => {
+  if (findSystem(model.spec) === undefined) return false;
+  const ranges = listNumberFields(model.variables).filter(
+    ({ schema }) => schema.kind === "range" && !("bound" in schema) && !("isInstant" in schema),
+  );
+  const { rivals: _, ...unchecked } = action;
+  const isOutside = (): boolean => {
+    const after = applyAction(model, unchecked, state, args);
+    return ranges.some(({ readHighest, end }) => readHighest(after) > end);
+  };
+  return tryPredicate(() => runWithoutLimits(isOutside)[0]) === true;
+};
 
 /** Whether a step is cut off only because a counter has got as far as these runs go. */
 const passesLastValue = ({ variables }: Model, { after }: CutStep): boolean =>

@@ -11,15 +11,16 @@ export function* shortenRun(
   failure: RunFailure,
 ): Generator<void, [CounterRun, RunFailure]> {
   // The step that throws is not among those of the run.
-  if (failure.kind === "error") return [run, failure];
+  const ending = failure.kind === "error" && failure.step !== undefined ? [failure.step] : [];
+  const hasGoal = failure.kind !== "error" && failure.goal !== undefined;
   let best: [CounterRun, RunFailure] = [run, failure];
   let stepsLeft = MAX_RETRACED_STEPS;
   for (const size of listChunkSizes(run.length)) {
     const stride = size > SMALL_SIZES[0] ? size : 1;
     for (let at = best[0].length - size; at >= 0 && stepsLeft > 0; at -= stride) {
-      const shorter = run.retrace(best[0].steps.toSpliced(at, size));
+      const shorter = run.retrace([...best[0].steps.toSpliced(at, size), ...ending]);
       const found: RunFailure | undefined =
-        shorter.failure ?? (failure.goal && shorter.findUnreachableGoal());
+        shorter.failure ?? (hasGoal ? shorter.findUnreachableGoal() : undefined);
       stepsLeft -= best[0].length + shorter.takeSearchedStates();
       const isSame = found?.kind === failure.kind && found.property === failure.property;
       if (isSame && shorter.length < best[0].length) best = [shorter, found];

@@ -13,6 +13,7 @@ import {
   type SystemDefinition,
   type Untyped,
 } from "./definition.ts";
+import { addRecompiler, type Recompile } from "./recompile.ts";
 import type { MessageTypes, System } from "./system-types.ts";
 
 const NODE_MEMBERS = ["durable", "volatile", "init", "start", "on", "timers", "requests", "migrate"];
@@ -47,7 +48,15 @@ const createSystem = (declared: Untyped, kinds: readonly NodeKind[]): Untyped =>
     const location = new Error("declared here");
     (Error as Untyped).captureStackTrace?.(location, finish);
     const definition = buildDefinition(declared, kinds, claims.faults ?? {});
-    return { ...compileSystem(definition, claims), [SYSTEM]: definition, [DECLARED]: location };
+    const compile: Recompile = (given, change) => ({
+      ...compileSystem(given, change(claims)),
+      [SYSTEM]: given,
+      [DECLARED]: location,
+    });
+    return addRecompiler(
+      compile(definition, (same) => same),
+      compile,
+    );
   },
 });
 

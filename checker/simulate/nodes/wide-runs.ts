@@ -1,0 +1,49 @@
+// Random runs of a system with wide types (model/definition/wide-system.ts). Each counter, list, set and map gets climbs that
+// make it grow (../counters/climb.ts), and many short runs then try large arguments.
+import type { AnySpec } from "../../../specs/language/spec.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
+import { listLargeArguments } from "../../model/definition/large-arguments.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { listAllNumbers } from "../../model/state/size-fields.ts";
+import type { RaisedCounters } from "../../result.ts";
+import type { Untyped } from "../../runner/schema/schema.ts";
+import { type ClimbPlan, Climbs } from "../counters/climb.ts";
+import type { CounterRun, RunFailure } from "../counters/counter-run.ts";
+import { shortenRun } from "../counters/shorten-run.ts";
+import { selectLargeChoices, selectSmallChoices } from "./select-choices.ts";
+
+const STEPS_PER_FIELD = 1_000;
+const [MIN_STEPS, MAX_STEPS] = [1_500, 6_000];
+const STEPS_WITH_LARGE_ARGUMENTS = 2_000;
+const LAST_WALK_LENGTH = 40;
+
+export interface WideOutcome {
+  readonly summary: RaisedCounters;
+  readonly failing?: [CounterRun, RunFailure];
+}
+
+/** `declared` is the spec that `model` is the wide form of. */
+export function* runWideSystem(model: Model, declared: AnySpec): Generator<void, WideOutcome> {
+  const fields = listGrowingFields(model, declared);
+  const shared = { lastWalkLength: LAST_WALK_LENGTH };
+  const steps = Math.min(Math.max(STEPS_PER_FIELD * fields.length, MIN_STEPS), MAX_STEPS);
+  const climbs = new Climbs(model, { ...shared, fields, steps, selectChoices: selectSmallChoices });
+  const shortRuns = new Climbs(model, {
+    ...shared,
+    fields: [],
+    steps: listLargeArguments(declared).length > 0 ? STEPS_WITH_LARGE_ARGUMENTS : 0,
+    selectChoices: selectLargeChoices,
+  });
+  const found = (yield* climbs.search()) ?? (yield* shortRuns.search());
+  const summary = { ...climbs.summary, runs: climbs.summary.runs + shortRuns.summary.runs };
+  return found === undefined ? { summary } : { summary, failing: yield* shortenRun(...found) };
+}
+
+const listGrowingFields = ({ variables }: Model, declared: AnySpec): ClimbPlan["fields"] => {
+  const kinds = findSystem(declared)!.kinds.map(({ name }) => name);
+  const canGrow = (schema: Untyped) =>
+    schema.bound !== undefined || schema.atMost !== undefined || schema.kind === "optional";
+  return listAllNumbers(variables.filter(({ name }) => kinds.includes(name)))
+    .filter(({ schema }) => canGrow(schema))
+    .map((field) => ({ ...field, bound: 1 }));
+};
