@@ -118,7 +118,7 @@ const buildDefinition = (
   faults: Named,
 ): SystemDefinition => {
   rejectUnknownMembers(`${name}.faults`, faults, ["lose", "duplicate", "reorder", "restart", "stayDown"]);
-  const variables = ["network", "history", "waiting", ...kinds.map((kind) => kind.name)];
+  const variables = ["network", "history", "waiting", "uncounted", ...kinds.map((kind) => kind.name)];
   const handlers = kinds.map(({ timers, requests }) => ["lose", "duplicate", ...Object.keys(timers), ...Object.keys(requests)]);
   for (const names of [variables, ...handlers]) {
     const twice = names.find((one, i) => names.indexOf(one) !== i);

@@ -5,16 +5,18 @@
 //     requests: { stand }          stand(self, …args)   requests.ts
 //     volatile, start              clientRestarts(self) restarts.ts
 import { mapValues } from "../../generated.ts";
-import { FIRST_EFFECT, INTERNAL, OWN_BOUNDS } from "../../process-metadata.ts";
+import { FIRST_EFFECT, INTERNAL, OWN_BOUNDS, PROGRAM_CHECKS } from "../../process-metadata.ts";
 import { spec } from "../../spec.ts";
+import { SpecError } from "../../spec-error.ts";
 import { boolean, oneOf } from "../../types/domain.ts";
 import { ghost, mapOf, record } from "../../types/state.ts";
 import { rejectUnknownMembers } from "../../unknown-members.ts";
-import { getFields, type NodeKind, type SystemDefinition, type Untyped } from "../definition.ts";
+import { getFields, type Named, type NodeKind, type SystemDefinition, type Untyped } from "../definition.ts";
 import { getInitialValue } from "../initial-value.ts";
 import { buildSystemBounds } from "./bounds.ts";
 import { compileDeliveries } from "./deliveries.ts";
-import { buildHistoryFields } from "./history.ts";
+import { buildReplyGoals, listHeldRequests } from "./held-replies.ts";
+import { buildBagBounds, buildHistory, buildHistoryFields, describeRepeats, excuseWrongCounts } from "./history.ts";
 import type { Compilation } from "./layout.ts";
 import { ModelTypes } from "./model-types.ts";
 import { buildNetwork, buildNetworkFaults } from "./network.ts";
@@ -36,10 +38,17 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
   const { faults: _, history: remembered = [], ...properties } = claims;
   const types = new ModelTypes();
   const network = Object.keys(system.messages).length > 0 ? buildNetwork(system, types) : undefined;
-  const compilation: Compilation = { system, types, network, remembered, hasGoals: properties.liveness !== undefined };
+  const history = buildHistory(system, types, remembered);
+  const held = listHeldRequests(system, types, history);
+  const replyGoals = buildReplyGoals(system, held);
+  rejectTakenGoals(name, replyGoals, properties);
+  const liveness = { ...properties.liveness, ...replyGoals };
+  const compilation: Compilation = { system, types, network, history, held, hasGoals: Object.keys(liveness).length > 0 };
 
   const nodes = Object.fromEntries(kinds.map((kind) => [kind.name, buildNodeVariable(compilation, kind)]));
-  const ghosts = Object.entries(buildHistoryFields(compilation)).filter(([, fields]) => Object.keys(fields).length > 0);
+  const ghosts = Object.entries({ ...buildHistoryFields(history), waiting: mapValues(held, ({ type }) => type) }).filter(
+    ([, fields]) => Object.keys(fields).length > 0,
+  );
   const actions = kinds.flatMap((kind) => [
     compileRequests(compilation, kind),
     compileDeliveries(compilation, kind),
@@ -62,7 +71,7 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
     init: {
       ...mapValues(nodes, ({ init }) => init),
       ...(network && { network: [] }),
-      ...Object.fromEntries(ghosts.map(([key, fields]) => [key, mapValues(fields, () => [])])),
+      ...Object.fromEntries(ghosts.map(([key, fields]) => [key, getInitialValue(record(fields))])),
     },
     ...(Object.keys(faults.stayDown).length > 0 && { running: mapValues(faults.stayDown, () => (node: Untyped) => node.up) }),
     actions: Object.assign({}, ...actions, network && buildNetworkFaults(system, network)),
@@ -71,9 +80,24 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
     assumeProgress: true,
     symmetric: types.symmetric,
     ...properties,
-    hidden: [...(properties.hidden ?? []), ...timerFields, ...placeholders],
+    ...excuseWrongCounts(history, properties),
+    ...(compilation.hasGoals && { liveness }),
+    hidden: [...(properties.hidden ?? []), ...timerFields, ...placeholders, ...(remembered.length > 0 ? ["uncounted"] : [])],
   });
-  return { ...compiled, [FIRST_EFFECT]: compileFirstStarts(compilation), [OWN_BOUNDS]: buildSystemBounds(system) };
+  return {
+    ...compiled,
+    [FIRST_EFFECT]: compileFirstStarts(compilation),
+    [OWN_BOUNDS]: { ...buildSystemBounds(system), ...buildBagBounds("history", history), ...buildBagBounds("waiting", held) },
+    [PROGRAM_CHECKS]: { forbidden: [], clocks: [], assumptions: describeRepeats(history) },
+  };
+};
+
+const rejectTakenGoals = (systemName: string, replyGoals: Named, properties: Untyped): void => {
+  for (const section of PROPERTY_SECTIONS) {
+    const taken = Object.keys(properties[section] ?? {}).find((name) => Object.hasOwn(replyGoals, name));
+    if (taken !== undefined)
+      throw new SpecError(`${systemName}.${section}.${taken}: the goal of an until has that name. Rename your property.`);
+  }
 };
 
 const buildNodeVariable = (compilation: Compilation, kind: NodeKind): { type: Untyped; init: Untyped; isEmpty: boolean } => {

@@ -1,17 +1,18 @@
 // Compiles the message handlers of a node. The action `onAsk(m)` consumes `m`, and runs the handler on the node `m.to`.
 import type { Named, NodeKind, Untyped } from "../definition.ts";
-import { type Compilation, pickArguments } from "./layout.ts";
+import { type Compilation, createPicker } from "./layout.ts";
 import { compileHandler } from "./run-handler.ts";
 
 export const compileDeliveries = (compilation: Compilation, kind: NodeKind): Named => {
   const actions: Untyped = {};
   for (const [type, handler] of Object.entries(kind.on)) {
+    const pickChosen = createPicker(handler.choose);
     actions[`on${type}`] = {
       by: ({ m }: Untyped) => m.to,
       params: { m: compilation.network.any(type), ...compilation.types.translateParameters(handler.choose) },
       ...compileHandler(compilation, kind, type, handler, {
         getId: (args) => args.m.to,
-        listInputs: (args) => [args.m, pickArguments(args, handler.choose)],
+        listInputs: (args) => [args.m, pickChosen(args)],
         before: (s, args) => s.network.consume(args.m),
       }),
     };

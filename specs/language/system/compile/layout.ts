@@ -2,13 +2,34 @@
 import type { Named, NodeKind, SystemDefinition, Untyped } from "../definition.ts";
 import type { ModelTypes } from "./model-types.ts";
 
+/** A set of entries in a ghost variable. */
+export interface Bag {
+  readonly type: Untyped;
+  /** How many equal entries it holds. If that is 1, they have no number. */
+  readonly repeats: number;
+}
+
+/** A request that has an `until`, with the bag of its calls that wait. */
+export interface HeldRequest extends Bag {
+  readonly kind: NodeKind;
+  readonly request: Untyped;
+  /** The fields of an entry, without its number. */
+  readonly fields: Named;
+  /** Those of the arguments and the reply that `until` reads. */
+  readonly read: Named;
+  readonly pickFields: Picker;
+  readonly pickRead: Picker;
+}
+
 export interface Compilation {
   readonly system: SystemDefinition;
   readonly types: ModelTypes;
   /** A system without messages has no network, and no variable `network`. */
   readonly network: Untyped | undefined;
   /** The requests and messages that the author has listed under `history`. */
-  readonly remembered: readonly string[];
+  readonly history: Named<Bag>;
+  /** The requests that have an `until`. */
+  readonly held: Named<HeldRequest>;
   readonly hasGoals: boolean;
 }
 
@@ -30,5 +51,17 @@ export const nameAction = ({ kinds }: SystemDefinition, kind: NodeKind, label: s
   return isShared ? `${kind.name}${label[0].toUpperCase()}${label.slice(1)}` : label;
 };
 
-export const pickArguments = (args: Untyped, types: Named = {}): Untyped =>
-  Object.fromEntries(Object.keys(types).map((name) => [name, args[name]]));
+export const pickArguments = (args: Untyped, types: Named = {}): Untyped => {
+  const picked: Untyped = {};
+  for (const name of Object.keys(types)) picked[name] = args[name];
+  return picked;
+};
+
+export type Picker = (object: Untyped) => Untyped;
+
+/** Returns a function that copies the members that have a type. It has a closure for each, which the inliner reads as a literal. */
+export const createPicker = (types: Named = {}): Picker =>
+  Object.keys(types).reduce<Picker>(
+    (pickEarlier, name) => (object) => ({ ...pickEarlier(object), [name]: object[name] }),
+    () => ({}),
+  );

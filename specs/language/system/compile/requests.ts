@@ -1,23 +1,30 @@
 // Compiles the requests of a node. Each is an action that may come at any time, or never.
 import type { Named, NodeKind, Untyped } from "../definition.ts";
-import { type Compilation, describeActor, getSelf, nameAction, pickArguments } from "./layout.ts";
+import { addToBag } from "./history.ts";
+import { type Compilation, createPicker, describeActor, getSelf, nameAction } from "./layout.ts";
+import { buildReplyCheck } from "./reply-types.ts";
 import { compileHandler } from "./run-handler.ts";
 
 export const compileRequests = (compilation: Compilation, kind: NodeKind): Named => {
+  const { system, types, history, held } = compilation;
   const actions: Untyped = {};
   for (const [label, request] of Object.entries(kind.requests)) {
-    const remember = (s: Untyped, args: Untyped, reply: Untyped) => {
-      if (!compilation.remembered.includes(label)) return;
-      const call = { node: getSelf(kind, args), ...pickArguments(args, request.args), ...pickArguments(reply, request.reply) };
-      (request.until === undefined ? s.history : s.waiting)[label].add(call);
+    const name = nameAction(system, kind, label);
+    const [pickArgs, pickReply] = [createPicker(request.args), createPicker(request.reply)];
+    const checkReply = buildReplyCheck(label, request.reply);
+    const sendReply = (s: Untyped, args: Untyped, reply: Untyped): void => {
+      checkReply(reply);
+      const call = { node: getSelf(kind, args), ...pickArgs(args), ...pickReply(reply) };
+      if (Object.hasOwn(held, name)) addToBag(s, name, held[name], s.waiting[name], held[name].pickFields(call));
+      else if (Object.hasOwn(history, name)) addToBag(s, name, history[name], s.history[name], call);
     };
-    actions[nameAction(compilation.system, kind, label)] = {
+    actions[name] = {
       role: "request",
-      ...describeActor(kind, compilation.types.translateParameters(request.args)),
+      ...describeActor(kind, types.translateParameters(request.args)),
       ...compileHandler(compilation, kind, label, request, {
         getId: (args) => getSelf(kind, args),
-        listInputs: (args) => [pickArguments(args, request.args)],
-        after: remember,
+        listInputs: (args) => [pickArgs(args)],
+        after: sendReply,
       }),
     };
   }

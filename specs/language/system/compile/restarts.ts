@@ -6,7 +6,7 @@ import { crashes } from "../../processes/fault.ts";
 import { rejectAsyncHandler } from "../context.ts";
 import { listNodeIds, type Named, type NodeKind, type Untyped } from "../definition.ts";
 import { getInitialValue } from "../initial-value.ts";
-import { dropHeldReplies } from "./history.ts";
+import { dropHeldReplies } from "./held-replies.ts";
 import { type Compilation, describeActor, getNodeState, getSelf } from "./layout.ts";
 import { runHandler, withSourceOf } from "./run-handler.ts";
 

@@ -2,7 +2,8 @@
 import { PROCESS_ACTION } from "../../process-metadata.ts";
 import { createContext, rejectAsyncHandler } from "../context.ts";
 import type { NodeKind, Untyped } from "../definition.ts";
-import { releaseReplies } from "./history.ts";
+import { releaseReplies } from "./held-replies.ts";
+import { addToBag } from "./history.ts";
 import { type Compilation, getNodeState } from "./layout.ts";
 import { noteTimerReset } from "./timer-resets.ts";
 
@@ -18,10 +19,13 @@ export const runHandler = (
   id: Untyped,
   handle: (me: Untyped) => void,
 ) => {
+  const { system, history } = compilation;
   const node = getNodeState(s, kind, id);
   const post = (message: Untyped) => {
     s.network.send(message);
-    if (compilation.remembered.includes(message.type)) s.history[message.type].add(message);
+    for (const name of Object.keys(history))
+      if (Object.hasOwn(system.messages, name) && message.type === name)
+        addToBag(s, name, history[name], s.history[name], message);
   };
   const resetTimer = (name: string) => noteTimerReset(compilation, kind, node, name);
   handle(createContext(compilation.system, kind, id, node, { post, resetTimer }));
