@@ -34,6 +34,7 @@ export const describeFairnessAdvice = (
   // Only an infinite run has this field.
   if (why.sufficient === undefined) return [];
   if (why.needsFullNetwork) return [...describeFullNetworks(why), ...describeHowToDecide(remedies)];
+  if (why.outrunTimers) return [...describeFullNetworks(why), ...describeOutrunTimers(why)];
   const starvation = describeStarvation(why, spec);
   const advice =
     spec !== undefined && assumesNothing(spec)
@@ -200,6 +201,13 @@ const describeAwaitedSteps = (
     `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it${slack}`,
   );
 };
+
+const describeOutrunTimers = ({ outrunTimers = [] }: ViolationExplanation): FairnessAdvice[] =>
+  outrunTimers.map(({ timeout, timers }) =>
+    createRemark(
+      `${timeout} can fire before ${timers.join(" and ")} every time. If the design needs the other order, make this timeout longer, or the other timer shorter`,
+    ),
+  );
 
 /** No heartbeat resets a plain timeout, so a correct failure detector never settles. */
 const describeHeldOffTimeouts = (

@@ -2,6 +2,7 @@
 // covers some edge labels.
 import type { LabelsByState, StateGraph } from "../state-graph.ts";
 import type { DeadlineTable } from "./deadlines.ts";
+import type { TimerOrder } from "./timer-order.ts";
 
 /**
  * Weak: a step that stays enabled forever is taken infinitely often. Strong: a step that is enabled
@@ -24,6 +25,8 @@ export interface FairnessConstraints {
   readonly isEarly?: readonly boolean[];
   /** The action of each label. It is needed only with `isEarly`. */
   readonly actionOf?: readonly number[];
+  /** Which timers of a system its timeouts wait for. It needs `actionOf`. */
+  readonly timerOrder?: TimerOrder;
   /** Set if the guard of a tick may bound the delay of other steps (see bounded-delays.ts). */
   readonly timing?: readonly LabelTiming[] | undefined;
   /** With `timing`, the deadlines of each state. Without them, only those that a run gets to are known. */

@@ -1,4 +1,5 @@
 // Compiles the message handlers of a node. The action `onAsk(m)` consumes `m`, and runs the handler on the node `m.to`.
+import { OWN_FAIRNESS, type OwnFairness } from "../action-marks.ts";
 import type { Named, NodeKind, Untyped } from "../definition.ts";
 import { type Compilation, createPicker } from "./layout.ts";
 import { compileHandler } from "./run-handler.ts";
@@ -10,6 +11,7 @@ export const compileDeliveries = (compilation: Compilation, kind: NodeKind): Nam
     actions[`on${type}`] = {
       by: ({ m }: Untyped) => m.to,
       params: { m: compilation.network.any(type), ...compilation.types.translateParameters(handler.choose) },
+      ...describeRandomChoices(Object.keys(handler.choose ?? {})),
       ...compileHandler(compilation, kind, type, handler, {
         getId: (args) => args.m.to,
         listInputs: (args) => [args.m, pickChosen(args)],
@@ -18,4 +20,10 @@ export const compileDeliveries = (compilation: Compilation, kind: NodeKind): Nam
     };
   }
   return actions;
+};
+
+/** A handler that gets a message again and again draws each of its choices for that message sooner or later. */
+const describeRandomChoices = (choices: readonly string[]): object => {
+  const fairness: OwnFairness = { kind: "strong", each: ["m", ...choices], isRandom: true };
+  return choices.length === 0 ? {} : { [OWN_FAIRNESS]: fairness };
 };

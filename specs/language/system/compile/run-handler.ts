@@ -5,7 +5,7 @@ import type { NodeKind, Untyped } from "../definition.ts";
 import { releaseReplies } from "./held-replies.ts";
 import { addToBag } from "./history.ts";
 import { type Compilation, getNodeState } from "./layout.ts";
-import { noteTimerReset } from "./timer-resets.ts";
+import { noteTimerReset } from "./timer-flags.ts";
 
 /** Reports and automatic mutants read the text of guards and effects, so a wrapper shows the author's function. */
 export const withSourceOf = <F extends object>(written: unknown, wrapper: F): F =>
@@ -27,7 +27,7 @@ export const runHandler = (
       if (Object.hasOwn(system.messages, name) && message.type === name)
         addToBag(s, name, history[name], s.history[name], message);
   };
-  const resetTimer = (name: string) => noteTimerReset(compilation, kind, node, name);
+  const resetTimer = (name: string, key?: Untyped) => noteTimerReset(compilation, kind, node, name, key);
   handle(createContext(compilation.system, kind, id, node, { post, resetTimer }));
   releaseReplies(compilation, s, kind, id);
 };

@@ -1,0 +1,49 @@
+// Says which timers of a system a timeout waits for. It waits only for those that are surely shorter.
+//
+// Take these timers, on any nodes:
+//
+//     giveUp   after: 100     ends a call
+//     beat     every: 500     sends a heartbeat
+//     suspect  after: 5_000   is reset by each heartbeat
+//
+// A timeout repeats only in a *wait*, which is a fair loop of the other steps (finite-steps.ts). If `giveUp`
+// waited for `beat`, a call that needs the next heartbeat would seem to succeed. So `beat` is *slow*, and a
+// wait need not be fair to it.
+//
+// That alone would let `suspect` fire between any two heartbeats. So it must also be in a wait of its own
+// *tier*. That is a loop which is fair to each shorter timer, here to `beat` and `giveUp`.
+import { getTimerDelay } from "../../../specs/language/system/action-marks.ts";
+import type { Model } from "../../model/definition/model.ts";
+
+/** The timeouts with one least delay. Both lists have indexes of actions. */
+export interface TimeoutTier {
+  readonly members: readonly number[];
+  /** The slow timers and the timeouts that they wait for. */
+  readonly shorter: readonly number[];
+}
+
+export interface TimerOrder {
+  /** The timers with `every` that some timeout does not wait for. */
+  readonly slow: readonly number[];
+  /** From short to long. A tier that waits for nothing more than every timeout does is left out. */
+  readonly tiers: readonly TimeoutTier[];
+}
+
+export const NO_TIMER_ORDER: TimerOrder = { slow: [], tiers: [] };
+
+export const orderTimers = ({ spec, actions, earlyActions }: Model): TimerOrder => {
+  const timers = actions.flatMap(({ name, index }) => {
+    const delay = getTimerDelay(spec.actions[name]);
+    return delay === undefined ? [] : [{ ...delay, index }];
+  });
+  const timeouts = timers.filter(({ index }) => earlyActions.includes(index));
+  const delaysMs = [...new Set(timeouts.map(({ minMs }) => minMs))].sort((a, b) => a - b);
+  if (delaysMs.length === 0) return NO_TIMER_ORDER;
+  const slow = timers.filter((timer) => !timeouts.includes(timer) && timer.maxMs >= delaysMs[0]);
+  const listIndexes = (some: typeof timers) => some.map(({ index }) => index);
+  const tiers = delaysMs.map((delayMs) => ({
+    members: listIndexes(timeouts.filter(({ minMs }) => minMs === delayMs)),
+    shorter: listIndexes([...slow, ...timeouts].filter(({ maxMs }) => maxMs < delayMs)),
+  }));
+  return { slow: listIndexes(slow), tiers: tiers.filter(({ shorter }) => shorter.length > 0) };
+};
