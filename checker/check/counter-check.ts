@@ -54,7 +54,7 @@ export const checkRaisedCounters = async (
   }
   const { summary, failing } = value!;
   if (failing === undefined) return { ...spent, raisedCounters: summary };
-  return addRunFailure(spent, ...failing);
+  return addRunFailure({ ...spent, isBeyondCounters: true }, ...failing);
 };
 
 export const addRunFailure = (
@@ -62,7 +62,7 @@ export const addRunFailure = (
   { states, steps }: CounterRun,
   failure: RunFailure,
 ): Evidence => {
-  const failed = { ...evidence, strength: undefined, isBeyondCounters: true };
+  const failed = { ...evidence, strength: undefined };
   if (failure.kind === "error")
     return { ...failed, error: { thrown: failure.thrown, run: () => states } };
   const finding = {

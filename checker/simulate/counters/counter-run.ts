@@ -2,9 +2,9 @@
 // Call everything here with the counters raised.
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { findSystem } from "../../../specs/language/system/definition.ts";
 import { MAX_RAISED_COUNTER } from "../../../specs/language/types/raised-counters.ts";
 import { FAULT_BOUND, type Model, type ModelAction } from "../../model/definition/model.ts";
+import { getRoom } from "../../model/definition/network-room.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { listOwedGoals } from "../../model/semantics/owed-goals.ts";
@@ -222,7 +222,7 @@ const leavesRealRange = (
   state: PlainState,
   { action, args }: ChosenStep,
 ): boolean => {
-  if (findSystem(model.spec) === undefined) return false;
+  if (!getRoom(model.instance)?.isWide) return false;
   const ranges = listNumberFields(model.variables).filter(
     ({ schema }) => schema.kind === "range" && !("bound" in schema) && !("isInstant" in schema),
   );
