@@ -122,7 +122,7 @@ class ActionWriter {
     const out = this.#out;
     const i = out.createName("i");
     if (source.kind === "domain") {
-      out.emit(`for (let ${i} = 0; ${i} < ${source.values.length}; ${i}++) {`);
+      out.openLoop(`for (let ${i} = 0; ${i} < ${source.values.length}; ${i}++)`);
       this.#args.set(name, pickItem(out, source.values, i));
       this.#variables.push(i);
       this.#choice = `(${this.#choice}) * ${source.values.length} + ${i}`;
@@ -133,7 +133,7 @@ class ActionWriter {
       const offered = toOwnArray(out, this.#call(constant(source.from)));
       list = out.save(`${out.refer(createArgumentSorter(source.of))}(${offered.code})`);
     }
-    out.emit(`for (let ${i} = 0; ${i} < ${list}.length; ${i}++) {`);
+    out.openLoop(`for (let ${i} = 0; ${i} < ${list}.length; ${i}++)`);
     const isPrimitive = source.kind === "from" && isPrimitiveType(source.of);
     const value = out.compute(`${list}[${i}]`, isPrimitive ? "primitive" : undefined);
     if (source.kind === "drawn" && source.tags) {

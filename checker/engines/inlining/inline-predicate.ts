@@ -45,7 +45,7 @@ export const inlinePredicate = (
   holds: object,
   isStep: boolean,
 ): InlinedPredicate | Refusal => {
-  const emit = (out: Interpreter): void => {
+  const emit = (out: Interpreter): string => {
     out.mayReadGhosts = true;
     if (isStep) out.emit("let stepArgs;");
     const state = context.getState(out);
@@ -53,10 +53,10 @@ export const inlinePredicate = (
     const answer = out.call(constant(holds), args);
     const code = out.toCode(answer);
     if (!isBoolean(answer)) out.bailIf(`typeof ${code} !== "boolean"`);
-    out.emit(`return ${code};`);
+    return code;
   };
-  const finish = (out: Interpreter): InlinedPredicate => {
-    const run = out.build((holds as SpecFunction).name);
+  const finish = (out: Interpreter, answer: string): InlinedPredicate => {
+    const run = out.build((holds as SpecFunction).name, answer);
     const evaluate = (step?: object): boolean | undefined => {
       inlined.runs++;
       try {

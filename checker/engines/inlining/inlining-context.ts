@@ -36,7 +36,10 @@ export class InliningContext {
   }
 
   /** Emits a function again until a pass finds no new facts, and gives that pass to `finish`. */
-  inline<T>(emit: (out: Interpreter) => void, finish: (out: Interpreter) => T): T | Refusal {
+  inline<R, T>(
+    emit: (out: Interpreter) => R,
+    finish: (out: Interpreter, emitted: R) => T,
+  ): T | Refusal {
     const facts = new Facts();
     // No code of the spec runs in between, so all that the function captures is read at one moment.
     const closures = new ClosureReader();
@@ -45,8 +48,8 @@ export class InliningContext {
         const { count } = facts;
         const out = new Interpreter(this.coders, facts, closures);
         out.visitsAllIds = this.#areSymmetric;
-        emit(out);
-        if (facts.count === count) return finish(out);
+        const emitted = emit(out);
+        if (facts.count === count) return finish(out, emitted);
       }
     } catch (error) {
       if (error instanceof UnsupportedCode) return describeRefusal(error);

@@ -52,6 +52,8 @@ export class CostMeter {
   diagrams: { readonly nodes: number; readonly bytes: number } | undefined;
   /** If it has no diagrams: the reason, where one is known. */
   whyNotTranslated: string | undefined;
+  /** Whether most of its paths are those of a guard whose translation has yet to be tried. */
+  awaitsTranslation = false;
   /** The counts of its inlined code, if it has any. */
   inlined: { readonly runs: number; readonly bails: number } | undefined;
   /** If it was to be inlined and is not: the reason. */

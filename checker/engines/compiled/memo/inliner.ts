@@ -32,6 +32,8 @@ export interface InlinedPredicate extends InlinedFunction {
 export interface Inlining {
   /** The decoded values that inlined code keeps. They stay within a share of the search's memory. */
   readonly caches: { readonly bytes: number; maxSearchBytes: number };
+  /** How many turns the loops of all its code have taken. Decoding a value counts as many. */
+  readonly work: { readonly turns: number };
   /** `steps` has the step for each choice of arguments, if those do not depend on the state. */
   inlineAction(
     action: ModelAction,

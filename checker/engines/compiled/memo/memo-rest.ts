@@ -7,8 +7,9 @@
 //     272,000 to 280,192        trial   they need fewer paths in 8,192 states, so they pass
 //     from 280,192              memos
 //
-// A rest also ends if it is slower than the memos were, for all their learning. The decision affects
-// only the speed of the search: both ways give the same steps, in the same order.
+// A rest also ends if it takes more work than the memos did, for all their learning. Both ways give
+// the same steps, in the same order, but they audit different states. So the decision rests only on
+// counts, and never on the clock. Work is counted in turns of the loops of inlined code.
 import type { CostMeter } from "./cost-meter.ts";
 
 /** An action with fewer paths is no reason to rest. */
@@ -16,6 +17,13 @@ export const MIN_PATHS_TO_REST = 2_048;
 const PATHS_PER_REVIEW = 512;
 /** Memos do not pay if they need a path more often than once in this many states. */
 const MIN_STATES_PER_PATH = 16;
+/**
+ * Inlining costs about as much as a few thousand paths, and a memo that is reused at all may soon be
+ * complete. So a memo with fewer paths rests only if it has hardly been reused, and if no decision
+ * diagram may yet replace it.
+ */
+const MAX_PATHS_OF_SMALL_MEMO = 8_192;
+const MIN_STATES_PER_PATH_OF_SMALL_MEMO = 4;
 /** They rest until the number of expanded states has grown by this factor. */
 const REST_FACTOR = 4;
 const MIN_REST_STATES = 2 ** 16;
@@ -24,35 +32,54 @@ const MIN_REST_STATES = 2 ** 16;
  * the time, and a long search still completes a memo that only needs many paths once.
  */
 const RESTED_STATES_PER_PATH = 512;
-/** New code is slow until V8 has optimized it, so a rest ends early only after both of these. */
-const MAX_LOST_MS = 500;
-const MIN_TIMED_STATES = 2_048;
+/** Tracing, verifying and auditing a path takes about as long as this much work. */
+const WORK_PER_PATH = 30_000;
+/** New code first has to fill its caches, so a rest ends early only after both of these. */
+const MAX_LOST_WORK = 100_000_000;
+const MIN_JUDGED_STATES = 2_048;
 
 export type RestPhase = "memos" | "rest" | "trial";
 
-/** How far a thread has come: the states that it has expanded, and the time that this took. */
+/** How far a thread has come: the states that it has expanded, and the work of its inlined code. */
 export interface Effort {
   readonly states: number;
-  readonly ms: number;
+  readonly work: number;
 }
 
 /** Whether an action can be inlined. Undefined while that is not known yet. */
 type RestPermit = (action: number) => boolean | undefined;
 
+type Meter = Pick<CostMeter, "learnt" | "diagrams" | "awaitsTranslation">;
+
+/** An action's memo at its last review, or at the start of the phase. */
+interface Review {
+  readonly paths: number;
+  readonly isTranslated: boolean;
+  readonly effort: Effort;
+  /** The paths of all actions together. */
+  readonly allPaths: number;
+}
+
+const isFailing = ({ learnt, awaitsTranslation }: Meter, states: number, last: Review): boolean => {
+  if (learnt < MIN_PATHS_TO_REST) return false;
+  if (states - last.effort.states >= (learnt - last.paths) * MIN_STATES_PER_PATH) return false;
+  if (learnt >= MAX_PATHS_OF_SMALL_MEMO) return true;
+  return !awaitsTranslation && states < learnt * MIN_STATES_PER_PATH_OF_SMALL_MEMO;
+};
+
 export class MemoRest {
   phase: RestPhase = "memos";
-  readonly #meters: readonly Pick<CostMeter, "learnt">[];
+  readonly #meters: readonly Meter[];
   readonly #canRest: RestPermit;
-  #phaseStart: Effort = { states: 0, ms: 0 };
-  /** By action: its paths and the effort at its last review, or at the start of the phase. */
-  #reviews: { readonly paths: number; readonly effort: Effort }[] = [];
-  /** The speed of the memos just before the current rest. */
-  #memoMsPerState = 0;
+  #phaseStart: Effort = { states: 0, work: 0 };
+  #reviews: Review[] = [];
+  /** The cost of the memos just before the current rest. */
+  #memoWorkPerState = 0;
   /** After a rest that was too slow, the next one waits until this many states are expanded. */
   #nextRestFrom = 0;
   #trialPaths = 0;
 
-  constructor(meters: readonly Pick<CostMeter, "learnt">[], canRest: RestPermit) {
+  constructor(meters: readonly Meter[], canRest: RestPermit) {
     this.#meters = meters;
     this.#canRest = canRest;
     this.#start("memos", this.#phaseStart);
@@ -68,25 +95,26 @@ export class MemoRest {
 
   #reviewMemos(effort: Effort): void {
     for (let action = 0; action < this.#meters.length; action++) {
-      const { learnt } = this.#meters[action];
+      const meter = this.#meters[action];
       const last = this.#reviews[action];
-      const paths = learnt - last.paths;
-      if (paths < PATHS_PER_REVIEW) continue;
-      const isFailing =
-        learnt >= MIN_PATHS_TO_REST &&
-        effort.states - last.effort.states < paths * MIN_STATES_PER_PATH &&
-        effort.states >= this.#nextRestFrom;
-      const shouldRest = isFailing && this.#canRest(action);
-      if (shouldRest) return this.#startRest(last.effort, effort);
-      if (shouldRest === false) this.#reviews[action] = { paths: learnt, effort };
+      // A guard that has just become a decision diagram needs no more paths like its earlier ones.
+      const isNewlyTranslated = meter.diagrams !== undefined && !last.isTranslated;
+      if (meter.learnt - last.paths < PATHS_PER_REVIEW && !isNewlyTranslated) continue;
+      const shouldRest =
+        !isNewlyTranslated &&
+        effort.states >= this.#nextRestFrom &&
+        isFailing(meter, effort.states, last) &&
+        this.#canRest(action);
+      if (shouldRest) return this.#startRest(last, effort);
+      if (shouldRest === false) this.#reviews[action] = this.#createReview(meter, effort);
     }
   }
 
   #reviewRest(effort: Effort): void {
     const start = this.#phaseStart;
     const states = effort.states - start.states;
-    const lostMs = effort.ms - start.ms - states * this.#memoMsPerState;
-    if (lostMs > MAX_LOST_MS && states >= MIN_TIMED_STATES) {
+    const lostWork = effort.work - start.work - states * this.#memoWorkPerState;
+    if (lostWork > MAX_LOST_WORK && states >= MIN_JUDGED_STATES) {
       this.#nextRestFrom = effort.states * REST_FACTOR;
       this.#start("memos", effort);
     } else if (states >= MIN_REST_STATES && effort.states >= start.states * REST_FACTOR) {
@@ -101,20 +129,30 @@ export class MemoRest {
       // An action that cannot be inlined learns its paths during a rest too.
       if (this.#canRest(action)) paths += learnt - this.#reviews[action].paths;
     }
-    if (paths >= this.#trialPaths) this.#startRest(this.#phaseStart, effort);
+    if (paths >= this.#trialPaths) this.#startRest(this.#reviews[0], effort);
     else if (effort.states - this.#phaseStart.states >= this.#trialPaths * MIN_STATES_PER_PATH)
       this.#start("memos", effort);
   }
 
-  #startRest(failingSince: Effort, effort: Effort): void {
-    this.#memoMsPerState =
-      (effort.ms - failingSince.ms) / Math.max(1, effort.states - failingSince.states);
+  #startRest(failingSince: Review, effort: Effort): void {
+    const paths = this.#countAllPaths() - failingSince.allPaths;
+    const work = paths * WORK_PER_PATH + effort.work - failingSince.effort.work;
+    this.#memoWorkPerState = work / Math.max(1, effort.states - failingSince.effort.states);
     this.#start("rest", effort);
   }
 
   #start(phase: RestPhase, effort: Effort): void {
     this.phase = phase;
     this.#phaseStart = effort;
-    this.#reviews = this.#meters.map(({ learnt }) => ({ paths: learnt, effort }));
+    this.#reviews = this.#meters.map((meter) => this.#createReview(meter, effort));
+  }
+
+  #createReview({ learnt, diagrams }: Meter, effort: Effort): Review {
+    const isTranslated = diagrams !== undefined;
+    return { paths: learnt, isTranslated, effort, allPaths: this.#countAllPaths() };
+  }
+
+  #countAllPaths(): number {
+    return this.#meters.reduce((sum, { learnt }) => sum + learnt, 0);
   }
 }

@@ -2,9 +2,7 @@
 // and its workers follow it, so that they do not learn thousands of paths only to rest them too.
 
 import type { Model } from "../../../model/definition/model.ts";
-import { realClock } from "../../../platform/runtime.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import type { CostMeter } from "../memo/cost-meter.ts";
 import { InlinedActions } from "../memo/inlined-actions.ts";
 import type { InlinedFunctions, InliningOptions } from "../memo/inlined-functions.ts";
 import { MemoRest, type RestPhase } from "../memo/memo-rest.ts";
@@ -14,7 +12,6 @@ interface RestHost {
   readonly model: Model;
   readonly kernel: Kernel;
   readonly actions: MemoizedActions;
-  readonly costs: readonly CostMeter[];
   readonly functions: InlinedFunctions;
   readonly shouldRest: InliningOptions["shouldRest"];
 }
@@ -24,8 +21,6 @@ export class RestSwitch {
   readonly inlined: InlinedActions;
   readonly #host: RestHost;
   readonly #rest: MemoRest;
-  /** The time spent on expanding states. It leaves out the waits for other threads. */
-  #busyMs = 0;
 
   constructor(host: RestHost) {
     const { model, kernel, actions, functions } = host;
@@ -38,23 +33,6 @@ export class RestSwitch {
     );
   }
 
-  /** Runs a function that expands states. */
-  time<T>(expand: () => T): T {
-    const startMs = this.#readClockMs();
-    const result = expand();
-    this.#busyMs += this.#readClockMs() - startMs;
-    return result;
-  }
-
-  /** During a rest, the clock stops for samples. Most come early, and would make it look slow. */
-  #readClockMs(): number {
-    let nowMs = realClock.now();
-    if (this.phase === "rest")
-      for (const { tracedRuns, translating } of this.#host.costs)
-        nowMs -= tracedRuns.totalMs + translating.totalMs;
-    return nowMs;
-  }
-
   /** Call this before expanding. Unless it returns "memos", it has set the kernel's step function. */
   update(expanded: number): RestPhase {
     this.#host.functions.expandedStates = expanded;
@@ -64,11 +42,11 @@ export class RestSwitch {
   }
 
   #choosePhase(expanded: number): RestPhase {
-    const { actions, shouldRest } = this.#host;
+    const { actions, functions, shouldRest } = this.#host;
     const givenUp = actions.meters.at(0)?.givenUp;
     if (givenUp?.ofMainThread) return givenUp.byMainThread("memoForNow") ? "rest" : "memos";
     if (shouldRest) return shouldRest(expanded) ? "rest" : "memos";
-    return this.#rest.review({ states: expanded, ms: this.#busyMs });
+    return this.#rest.review({ states: expanded, work: functions.work });
   }
 
   #enter(phase: RestPhase): void {

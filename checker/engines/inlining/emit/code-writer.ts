@@ -31,11 +31,22 @@ export class CodeWriter {
   readonly #constants = new Map<unknown, string>();
   readonly #tables = new Map<string, string>();
   readonly #functions: Code = [];
+  readonly #work: object;
   #statements = 0;
+
+  /** @param work The code adds the turns of its loops to the member `turns` of this. */
+  constructor(work: object) {
+    this.#work = work;
+  }
 
   emit(line: string): void {
     if (++this.#statements > MAX_STATEMENTS) throw new TooMuchCode("its code would be too long");
     this.code.push(line);
+  }
+
+  /** Emits the head of a loop, such as `for (;;)`, and opens its body. */
+  openLoop(head: string): void {
+    this.emit(`${head} { turns++;`);
   }
 
   createName(prefix: string): string {
@@ -133,17 +144,22 @@ export class CodeWriter {
       return result;
     }
     const call = `${this.createName("inlined_part")}(${variables.join(", ")})`;
-    this.#functions.push(`function ${call} {`, inner, `return ${result}; }`);
+    this.#functions.push(this.#toFunction(call, inner, result));
     return this.save(call);
   }
 
+  #toFunction(head: string, body: Code, result: string): Code {
+    const end = `${this.refer(this.#work)}.turns += turns; return ${result};`;
+    return [`function ${head} { let turns = 1;`, body, `${end} }`];
+  }
+
   /** Compiles the code to a function with the parameter `step`. Profiles show its name. */
-  build(name: string): (step?: object) => Untyped {
+  build(name: string, result = "undefined"): (step?: object) => Untyped {
+    const main = this.#toFunction(`inlined_${name.replace(/\W/g, "_")}(step)`, this.code, result);
     const constants = Array.from(this.#constants, ([value, key]) => [key, value]);
     return compileWith(
       { ...HELPERS, WORDS: BOTH_STATES, FROZEN, ...Object.fromEntries(constants) },
-      `${toText(this.#functions)}
-      return function inlined_${name.replace(/\W/g, "_")}(step) {\n${toText(this.code)}\n};`,
+      `${toText(this.#functions)}\nreturn ${toText(main)};`,
     );
   }
 }

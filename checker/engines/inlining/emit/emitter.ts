@@ -57,7 +57,7 @@ export abstract class Emitter extends CodeWriter {
   readonly #uses: { readonly part: StatePart; readonly at: number }[] = [];
 
   constructor(coders: TwinCoders, facts: Facts) {
-    super();
+    super(coders.work);
     this.coders = coders;
     this.facts = facts;
   }

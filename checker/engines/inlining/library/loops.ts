@@ -52,7 +52,7 @@ export const forEachItem = (
   const head = isBackward
     ? `${length} - 1; ${index} >= 0; ${index}--`
     : `0; ${length === undefined ? "" : `${index} < ${length}`}; ${index}++`;
-  out.emit(`${label}: for (let ${index} = ${head}) {`);
+  out.openLoop(`${label}: for (let ${index} = ${head})`);
   out.emitRepeated(() => {
     const { changes, stateWrites } = out;
     if (length === undefined) out.emit(`if (${index} >= ${readLength()}) break;`);

@@ -18,11 +18,16 @@ const BYTES_PER_TWIN = 1_000;
 /** The share of a search's memory that the cached twins may take. */
 const MEMORY_SHARE = 1 / 16;
 
+/** Decoding a value takes about as long as this many turns of a loop. */
+const TURNS_PER_DECODING = 500;
+
 let nextId = 0;
 
 /** The coders of one search. */
 export class TwinCoders {
   maxSearchBytes: number = Number.POSITIVE_INFINITY;
+  /** Inlined code adds the turns of its loops. */
+  readonly work: { turns: number } = { turns: 0 };
   readonly #bySchema = new Map<Schema, TwinCoder>();
   #entries = 0;
   #twins = 0;
@@ -131,6 +136,7 @@ export class TwinCoder {
   }
 
   #addToCache(at: number, entry: unknown): void {
+    this.#coders.work.turns += TURNS_PER_DECODING;
     if (this.#cache![at] === undefined) this.#coders.makeRoom();
     this.#cache![at] = entry;
   }

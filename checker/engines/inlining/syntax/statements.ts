@@ -204,7 +204,7 @@ const runLoop = (
     runStatement(out, init, { scope, exits: context.exits });
   else if (init) out.evaluate(init, scope);
   const onBreak = out.createName("L");
-  out.emit(`${onBreak}: for (;;) {`);
+  out.openLoop(`${onBreak}: for (;;)`);
   out.emitRepeated(() => {
     if (test) out.emit(`if (!${toCondition(out, out.evaluate(test, scope))}) break;`);
     runLoopBody(out, body, onBreak, { ...context, scope });

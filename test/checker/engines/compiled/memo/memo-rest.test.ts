@@ -1,5 +1,6 @@
-// These tests play a search of one action, at made-up speeds, so that no real clock is involved.
+// These tests play a search of one action, with made-up counts.
 import { expect, test } from "vitest";
+import { CostMeter } from "../../../../../checker/engines/compiled/memo/cost-meter.ts";
 import {
   MemoRest,
   type RestPhase,
@@ -9,30 +10,32 @@ interface Behavior {
   /** The paths that the memo needs for each state, until it has `maxPaths`. */
   readonly pathsPerState: number;
   readonly maxPaths?: number;
-  readonly inlinedMsPerState?: number;
+  /** Whether the last of those paths makes the guard a decision diagram. */
+  readonly isTranslated?: boolean;
+  readonly inlinedWorkPerState?: number;
   readonly canRest?: (states: number) => boolean | undefined;
 }
 
 const STATES_PER_RUN = 16;
-const MS_PER_PATH = 0.1;
-const MEMO_MS_PER_STATE = 0.001;
 
 const search = (states: number, behavior: Behavior) => {
   const { pathsPerState, maxPaths = Number.POSITIVE_INFINITY } = behavior;
-  const { inlinedMsPerState = 0.003, canRest = () => true } = behavior;
-  const meter = { learnt: 0 };
-  const effort = { states: 0, ms: 0 };
+  const { inlinedWorkPerState = 300, canRest = () => true } = behavior;
+  const meter = new CostMeter("action");
+  meter.awaitsTranslation = behavior.isTranslated === true;
+  const effort = { states: 0, work: 0 };
   const rest = new MemoRest([meter], () => canRest(effort.states));
   const changes: { phase: RestPhase; at: number }[] = [];
   for (; effort.states < states; effort.states += STATES_PER_RUN) {
     const before = rest.phase;
     const phase = rest.review({ ...effort });
     if (phase !== before) changes.push({ phase, at: effort.states });
-    if (phase === "rest") effort.ms += STATES_PER_RUN * inlinedMsPerState;
+    if (phase === "rest") effort.work += STATES_PER_RUN * inlinedWorkPerState;
     else {
       const paths = Math.min(STATES_PER_RUN * pathsPerState, maxPaths - meter.learnt);
       meter.learnt += paths;
-      effort.ms += STATES_PER_RUN * MEMO_MS_PER_STATE + paths * MS_PER_PATH;
+      if (behavior.isTranslated && meter.learnt === maxPaths)
+        Object.assign(meter, { diagrams: { nodes: 1, bytes: 1 }, awaitsTranslation: false });
     }
   }
   return { changes, phases: changes.map(({ phase }) => phase), paths: meter.learnt };
@@ -41,6 +44,8 @@ const search = (states: number, behavior: Behavior) => {
 test.for([
   { name: "has few paths", pathsPerState: 1, maxPaths: 2_000 },
   { name: "seldom needs a path", pathsPerState: 1 / 32 },
+  { name: "reuses a few thousand paths", pathsPerState: 1 / 8, maxPaths: 4_000 },
+  { name: "is about to be translated", pathsPerState: 16, maxPaths: 4_000, isTranslated: true },
   { name: "cannot be inlined", pathsPerState: 1, canRest: () => false },
 ])("memos never rest for an action that $name", (behavior) => {
   expect(search(200_000, behavior).changes).toEqual([]);
@@ -51,6 +56,11 @@ test("memos that keep needing paths rest for nearly all of a search", () => {
   expect(changes[0]).toEqual({ phase: "rest", at: 2_048 });
   expect(phases).toEqual(["rest", "trial", "rest", "trial", "rest"]);
   expect(paths).toBe(2_048 + 2 * 512);
+});
+
+test("memos that are reused a little rest once they have become large", () => {
+  const { changes } = search(100_000, { pathsPerState: 1 / 8 });
+  expect(changes).toEqual([{ phase: "rest", at: 8 * 8_192 }]);
 });
 
 test("a rest starts as soon as the inliner has been imported", () => {
@@ -66,7 +76,7 @@ test("a memo that needs 10,000 paths and no more is completed in a long search",
 });
 
 test("a rest that is slower than the memos ends early, and is seldom tried again", () => {
-  const { changes, phases } = search(200_000, { pathsPerState: 1, inlinedMsPerState: 0.5 });
+  const { changes, phases } = search(200_000, { pathsPerState: 1, inlinedWorkPerState: 150_000 });
   expect(phases).toEqual(["rest", "memos", "rest", "memos", "rest", "memos"]);
   for (let i = 0; i < changes.length; i += 2) expect(changes[i + 1].at - changes[i].at).toBe(2_048);
 });
