@@ -1,4 +1,4 @@
-// Builds a copy of the checker with ten planted bugs, of which a test switches on one at a time.
+// Builds a copy of the checker with planted bugs, of which a test switches on one at a time.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -59,10 +59,27 @@ const BUGS = {
     "if (top === undefined) return IS_UNKNOWN;",
     "$& if (BUG && top > 19) return getLink(table.lowAt(node, 2 * firstBit));",
   ],
+  "an inlined has misses a set's last value": [
+    "inlining/library/collection-methods.ts",
+    "const bit = locateBit(out, part, rank);",
+    "$& if (BUG && rank === String(place.coder.size - 1)) return constant(false);",
+  ],
+  "inlined code reads a field as one byte": [
+    "inlining/emit/bits.ts",
+    "// A signed shift",
+    'if (BUG) return out.save(["WORDS[", word, "] >>", shift, "&", mask & 255].join("")); $&',
+  ],
+  "inlined code removes nothing from a set": [
+    "inlining/library/collection-methods.ts",
+    "const rank = (isAdded",
+    "if (BUG && !isAdded) return; $&",
+  ],
 } as const;
 
 export type Bug = keyof typeof BUGS;
-export const BUG_NAMES = Object.keys(BUGS) as Bug[];
+const ALL_BUGS = Object.keys(BUGS) as Bug[];
+export const INLINER_BUGS = ALL_BUGS.filter((bug) => BUGS[bug][0].startsWith("inlining/"));
+export const MEMO_BUGS = ALL_BUGS.filter((bug) => !INLINER_BUGS.includes(bug));
 
 const plantBugs = (path: string): string => {
   let source = readFileSync(path, "utf8");
@@ -75,7 +92,7 @@ const plantBugs = (path: string): string => {
 };
 
 export const switchOn = (bug: Bug | undefined): void =>
-  void Reflect.set(globalThis, "plantedBug", bug && BUG_NAMES.indexOf(bug));
+  void Reflect.set(globalThis, "plantedBug", bug && ALL_BUGS.indexOf(bug));
 
 /** The specs are part of the copy, since they must use its copy of the language. */
 export const loadFaultyChecker = async (): Promise<typeof import("./late-changes.ts")> => {
@@ -92,10 +109,13 @@ export const loadFaultyChecker = async (): Promise<typeof import("./late-changes
       {
         name: "plant-bugs",
         setup: ({ onLoad }) =>
-          onLoad({ filter: /(accessors|translator|pack-diagram)\.ts$/ }, ({ path }) => ({
-            contents: plantBugs(path),
-            loader: "ts",
-          })),
+          onLoad(
+            { filter: /(accessors|translator|pack-diagram|methods|bits)\.ts$/ },
+            ({ path }) => ({
+              contents: plantBugs(path),
+              loader: "ts",
+            }),
+          ),
       },
     ],
   });

@@ -3,6 +3,7 @@
 // the compiled engine has learned its paths on the old value, where the bug makes no difference.
 import { check } from "../../../checker/check/check.ts";
 import { type EngineOptions, TUNING_OPTION } from "../../../checker/check/engine.ts";
+import { createInlining } from "../../../checker/engines/inlining/inliner.ts";
 import { createTranslator } from "../../../checker/engines/translation/translator.ts";
 import type { CheckOptions, Result } from "../../../checker/result.ts";
 import type { Untyped } from "../../../checker/runner/schema/schema.ts";
@@ -26,6 +27,7 @@ interface Use {
   readonly effect?: (s: Untyped) => unknown;
   readonly invariant?: (s: Untyped) => boolean;
   readonly isTranslated?: true;
+  readonly isInlined?: true;
 }
 
 const SET: Use = { type: setOf(range(0, 3)), init: [], change: (s) => s.x.add(3) };
@@ -63,6 +65,17 @@ const USES: Record<Bug, Use> = {
     ...SET,
     invariant: (s) => !s.x.has(3),
     isTranslated: true,
+  },
+  "an inlined has misses a set's last value": { ...SET, guard: (s) => s.x.has(3), isInlined: true },
+  "inlined code reads a field as one byte": {
+    ...NUMBER,
+    invariant: (s) => s.x === 0,
+    isInlined: true,
+  },
+  "inlined code removes nothing from a set": {
+    ...SET,
+    effect: (s) => s.x.remove(3),
+    isInlined: true,
   },
 };
 
@@ -116,11 +129,13 @@ export const checkLateChange = (
   constants: Constants,
   options: CheckOptions = {},
 ): Promise<Result> => {
-  const translation = USES[constants.bug].isTranslated && { createTranslator, fromPaths: 1 };
-  // The bugs are in the memos, so those must not rest.
+  const { isTranslated, isInlined } = USES[constants.bug];
+  const translation = isTranslated && { createTranslator, fromPaths: 1 };
+  // The memos must rest for a bug of the inliner, and must not for a bug of their own.
+  const inlining = isInlined && { createInlining, shouldRest: () => true };
   const tuned: EngineOptions = {
     ...options,
-    [TUNING_OPTION]: { translation, inlining: undefined },
+    [TUNING_OPTION]: { translation, inlining },
   };
   return check(instance(lateChange, constants, { name: "change" }), tuned);
 };

@@ -1,7 +1,8 @@
-// Bugs of the accessors and the translator that only the second opinion catches.
+// Bugs of the accessors and the translator that only the second opinion catches, and bugs of the
+// inliner, which its samples may catch first.
 import { afterEach, describe, expect, test } from "vitest";
 import { isLarge } from "../../large.ts";
-import { BUG_NAMES, loadFaultyChecker, switchOn } from "./faulty-checker.ts";
+import { INLINER_BUGS, loadFaultyChecker, MEMO_BUGS, switchOn } from "./faulty-checker.ts";
 
 const { checkLateChange } = await loadFaultyChecker();
 
@@ -11,11 +12,11 @@ const OUR_BUG = {
 };
 
 /** These are the bugs of a guard, an invariant and an effect. */
-const LARGE_IN_CI = BUG_NAMES.slice(0, 3);
+const LARGE_IN_CI = MEMO_BUGS.slice(0, 3);
 
 afterEach(() => switchOn(undefined));
 
-describe.each(BUG_NAMES)("the bug that %s", (bug) => {
+describe.each(MEMO_BUGS)("the bug that %s", (bug) => {
   test("passes the search of a small instance, and is caught by the second", async () => {
     const small = { bug, max: 7 };
     expect((await checkLateChange(small)).message).toBeUndefined();
@@ -41,4 +42,22 @@ describe.each(BUG_NAMES)("the bug that %s", (bug) => {
       skipped: expect.arrayContaining([expect.objectContaining({ check: "second-opinion" })]),
     });
   });
+});
+
+describe.each(INLINER_BUGS)("the bug that %s", (bug) => {
+  const CAUGHT = { verdict: "error", message: expect.stringContaining("bug in Quorate") };
+
+  test("is caught in a small instance", async () => {
+    expect((await checkLateChange({ bug, max: 7 })).message).toBeUndefined();
+    switchOn(bug);
+    expect(await checkLateChange({ bug, max: 7 })).toMatchObject(CAUGHT);
+  });
+
+  test.runIf(isLarge || bug === INLINER_BUGS[0])(
+    "is caught on samples of a large instance",
+    async () => {
+      switchOn(bug);
+      expect(await checkLateChange({ bug, max: 31 })).toMatchObject(CAUGHT);
+    },
+  );
 });
