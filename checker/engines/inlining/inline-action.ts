@@ -1,6 +1,7 @@
 // Compiles an action to a function that takes all its steps from the current state: a loop for each
 // parameter, with the operands of the guard in between, and the effect in the middle.
 
+import { removeIdentityCheck } from "../../model/definition/identity-check.ts";
 import type { ModelAction, Parameter } from "../../model/definition/model.ts";
 import { listLossyNetworks } from "../../model/state/leaves.ts";
 import type { InlinedAction } from "../compiled/memo/inliner.ts";
@@ -56,8 +57,7 @@ class ActionWriter {
 
   write(progress: Progress, steps: readonly object[] | undefined): void {
     const out = this.#out;
-    const { parameters, rivals } = this.#action;
-    if (rivals) refuse("its arguments may have equal copies, so every comparison must be checked");
+    const { parameters } = this.#action;
     const tests = this.#listTests();
     // Messages are listed before the loops start, because a step changes the current state.
     const messages = parameters.map(({ source }) =>
@@ -88,11 +88,13 @@ class ActionWriter {
     const mayBeEmpty = ({ source }: Parameter) => source.kind !== "domain" || !source.values.length;
     let depth = parameters.findLastIndex(mayBeEmpty) + 1;
     return conditions.flatMap(({ holds }, c) =>
-      splitCondition(this.#out.toLambda(holds), parameters).map((operand, i, all) => {
-        depth = Math.max(depth, operand.depth);
-        const flag = this.#sink.firstCondition[index] + c;
-        return { lambda: operand.lambda, depth, flag, isLast: i === all.length - 1 };
-      }),
+      splitCondition(this.#out.toLambda(removeIdentityCheck(holds)), parameters).map(
+        (operand, i, all) => {
+          depth = Math.max(depth, operand.depth);
+          const flag = this.#sink.firstCondition[index] + c;
+          return { lambda: operand.lambda, depth, flag, isLast: i === all.length - 1 };
+        },
+      ),
     );
   }
 
@@ -130,7 +132,7 @@ class ActionWriter {
     }
     let list = messages;
     if (source.kind === "from") {
-      const offered = toOwnArray(out, this.#call(constant(source.from)));
+      const offered = toOwnArray(out, this.#call(constant(removeIdentityCheck(source.from))));
       list = out.save(`${out.refer(createArgumentSorter(source.of))}(${offered.code})`);
     }
     out.openLoop(`for (let ${i} = 0; ${i} < ${list}.length; ${i}++)`);

@@ -1,6 +1,7 @@
 // Compiles an invariant, a bound or a step property.
 
 import type { SpecFunction } from "../../loader/captures/closures.ts";
+import { removeIdentityCheck } from "../../model/definition/identity-check.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import type { InlinedPredicate } from "../compiled/memo/inliner.ts";
 import type { Refusal } from "../compiled/memo/translator.ts";
@@ -50,7 +51,7 @@ export const inlinePredicate = (
     if (isStep) out.emit("let stepArgs;");
     const state = context.getState(out);
     const args = isStep ? [context.getState(out, true), state, createStep(out)] : [state];
-    const answer = out.call(constant(holds), args);
+    const answer = out.call(constant(removeIdentityCheck(holds as SpecFunction)), args);
     const code = out.toCode(answer);
     if (!isBoolean(answer)) out.bailIf(`typeof ${code} !== "boolean"`);
     return code;

@@ -43,19 +43,25 @@ export class InliningContext {
     const facts = new Facts();
     // No code of the spec runs in between, so all that the function captures is read at one moment.
     const closures = new ClosureReader();
-    try {
-      for (;;) {
-        const { count } = facts;
+    for (;;) {
+      const { count } = facts;
+      try {
         const out = new Interpreter(this.coders, facts, closures);
         out.visitsAllIds = this.#areSymmetric;
+        out.hasRivals = this.model.actions.some(({ rivals }) => rivals !== undefined);
         const emitted = emit(out);
         if (facts.count === count) return finish(out, emitted);
+      } catch (error) {
+        // What was refused may be possible with the new facts, such as a change of a literal.
+        if (facts.count === count) return explainFailure(error);
       }
-    } catch (error) {
-      if (error instanceof UnsupportedCode) return describeRefusal(error);
-      if (error instanceof TooMuchCode) return error.message;
-      if (error === BAIL) return "it uses a type or a name that is not supported";
-      return `the attempt failed (${(error as Error).message})`;
     }
   }
 }
+
+const explainFailure = (error: unknown): Refusal => {
+  if (error instanceof UnsupportedCode) return describeRefusal(error);
+  if (error instanceof TooMuchCode) return error.message;
+  if (error === BAIL) return "it uses a type or a name that is not supported";
+  return `the attempt failed (${(error as Error).message})`;
+};

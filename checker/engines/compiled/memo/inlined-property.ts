@@ -1,16 +1,11 @@
 // Evaluates a property or a bound with its inlined code, and compares samples of the results with
 // those of the spec's own function. See inlined-functions.ts.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import { unwrapIdentityCheck } from "../../../model/definition/identity-check.ts";
 import { ENGINE_BUG_NOTE } from "../../../model/semantics/engine-difference.ts";
 import type { CostMeter } from "./cost-meter.ts";
 import type { StepLabel } from "./equivariance.ts";
 import { InlinedCode, type InlinedFunctions } from "./inlined-functions.ts";
 import type { InlinedPredicate } from "./inliner.ts";
-import type { Refusal } from "./translator.ts";
-
-const HAS_RIVALS: Refusal =
-  "objects that the spec lists may have equal copies, so every comparison must be checked";
 
 /** Runs the spec's own function under the tracer, audits that path, and returns the result. */
 type AuditedRun = (step: StepLabel) => boolean;
@@ -31,10 +26,9 @@ export class InlinedProperty {
     this.#shared = shared;
     this.#meter = meter;
     this.#runAudited = runAudited;
-    this.code = new InlinedCode(shared, meter, (inliner) => {
-      if (unwrapIdentityCheck(holds) !== holds) return HAS_RIVALS;
-      return (shared.provesSymmetry ? inliner.symmetric : inliner).inlinePredicate(holds, isStep);
-    });
+    this.code = new InlinedCode(shared, meter, (inliner) =>
+      (shared.provesSymmetry ? inliner.symmetric : inliner).inlinePredicate(holds, isStep),
+    );
   }
 
   get isResting(): boolean {

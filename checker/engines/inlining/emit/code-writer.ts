@@ -26,6 +26,11 @@ export class CodeWriter {
   code: Code = [];
   /** The code sets this flag when it enters a branch that has seldom run. */
   readonly branches = { isSampleDue: false, usesIdentity: false };
+  /**
+   * Whether the spec may hold equal copies of the model's objects. Comparing with one by identity is
+   * an error, which only the spec's own function can report.
+   */
+  hasRivals = false;
   /** It advances with each name and event, and so orders them. */
   protected clock = 0;
   readonly #constants = new Map<unknown, string>();
@@ -88,8 +93,10 @@ export class CodeWriter {
   /**
    * Call this where the code may find or store an object by its identity, as `===` and a `Set` do.
    * Two equal rows are one object here, and only an audit can tell whether that matters.
+   * @param mayMeetRival Code for whether one of the objects may be a copy of another.
    */
-  noteIdentity(condition: string): void {
+  noteIdentity(condition: string, mayMeetRival = condition): void {
+    if (this.hasRivals) this.bailIf(mayMeetRival);
     const branches = this.refer(this.branches);
     const note = `${branches}.usesIdentity = ${branches}.isSampleDue = true;`;
     this.code.push(`if (!${branches}.usesIdentity && ${condition}) ${note}`);

@@ -128,6 +128,7 @@ export abstract class Emitter extends CodeWriter {
         return this.save(`${this.refer(place)}.snapshot(${index})`);
       }
       case "literal":
+        if (!isUsedUp) this.facts.noteEscape(value);
         return this.#allocate(value, isUsedUp);
       case "lambda":
         return refuse("a function is used as a value");
@@ -150,12 +151,12 @@ export abstract class Emitter extends CodeWriter {
     }
   }
 
-  #allocate({ fields, isArray, isNamed }: Literal, isUsedUp: boolean): string {
+  #allocate({ fields, isArray, isNamed, isVirtual }: Literal, isUsedUp: boolean): string {
     const keys = [...fields.keys()];
     for (const key of keys) requireUnreserved(key);
     const items = Array.from(fields.values(), (item) => this.toCode(item, isUsedUp));
     const list = `[${items.join(", ")}]`;
-    if (!isNamed || isUsedUp) {
+    if (!isNamed || isVirtual || isUsedUp) {
       const members = keys.map((key, i) => `${JSON.stringify(key)}: ${items[i]}`);
       return this.save(isArray ? list : `{ ${members.join(", ")} }`);
     }
@@ -170,6 +171,7 @@ export abstract class Emitter extends CodeWriter {
 
   /** Returns code for a value that the state is about to copy. */
   toStored(value: Value): string {
+    this.facts.noteStored(value);
     const code = this.toCode(value, true);
     if (this.facts.changesObjects)
       for (const object of listSharedObjects(value)) this.emit(`noteStored(${object});`);

@@ -3,6 +3,7 @@
 import { mayBeEdited } from "../runtime/edit-plans.ts";
 import type { Place } from "../runtime/places.ts";
 import { isPrimitiveType } from "../runtime/rank-source.ts";
+import type { Value } from "./values.ts";
 
 export class Facts {
   /** Whether an object may be a snapshot or an editable row, whose identity is not the spec's. */
@@ -19,13 +20,27 @@ export class Facts {
   readonly changedPlaces: Set<Place> = new Set();
   /** The places whose rows it gets as editable objects. */
   readonly openPlaces: Set<Place> = new Set();
+  /** The expressions whose literals must be allocated as soon as they have a name. */
+  readonly escapingSites: Set<object> = new Set();
 
   /** Facts are only ever added, so the passes end when this stops growing. */
   get count(): number {
-    const { edited, changedPlaces, openPlaces } = this;
+    const { edited, changedPlaces, openPlaces, escapingSites } = this;
     const flags = [this.hasSnapshots, this.hasFrozen, this.changesObjects].filter(Boolean);
-    const sets = [edited.assigned, edited.changed, changedPlaces, openPlaces];
+    const sets = [edited.assigned, edited.changed, changedPlaces, openPlaces, escapingSites];
     return sets.reduce((sum, { size }) => sum + size, flags.length);
+  }
+
+  /** Notes that the virtual literals in a value are needed as objects. */
+  noteEscape(value: Value): void {
+    if (value.kind !== "literal") return;
+    if (value.isVirtual) this.escapingSites.add(value.site!);
+    for (const field of value.fields.values()) this.noteEscape(field);
+  }
+
+  /** Notes that the state gets a copy of a value. An edit of that row may be meant for both. */
+  noteStored(value: Value): void {
+    if (this.changesObjects) this.noteEscape(value);
   }
 
   /** Opens those of the places that an effect reads whose rows it seems to edit. */

@@ -1,4 +1,11 @@
-// Allocates the arrays and objects that a function makes.
+// Allocates the arrays and objects that a function makes, unless it only reads them. In
+//
+//     const send = (message) => s.network.send({ ...message, term: terms[message.type] });
+//     send({ type: "Ask" });
+//
+// the message stays *virtual*: it is never allocated, so `message.type` is known while compiling.
+// If a pass finds that such a literal is changed, compared or kept, it *escapes*, and the next pass
+// allocates it.
 
 import { isObject } from "../../../runner/effects/checked-writes.ts";
 import { isReservedName } from "../runtime/twins.ts";
@@ -15,6 +22,8 @@ export const toNamed = (out: Emitter, value: Value): Value => {
     return isUnnamed(value) ? { ...value, isFresh: false, isTemporary: false } : value;
   if (value.kind !== "literal" || value.isNamed) return value;
   if (isStatic(value)) return { ...nameFields(out, value), isNamed: true };
+  if (value.site !== undefined && !out.facts.escapingSites.has(value.site))
+    return { ...nameFields(out, value), isNamed: true, isVirtual: true };
   return { kind: "computed", code: out.toCode(value), type: value.isArray ? "array" : "object" };
 };
 

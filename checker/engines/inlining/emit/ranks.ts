@@ -145,6 +145,7 @@ const toLiteralRank = (
 
 /** Returns code for the rank of a value in a narrow type, which is -1 outside the domain. */
 export const toRank = (out: Emitter, coder: TwinCoder, value: Value, isStored = false): string => {
+  if (isStored) out.facts.noteStored(value);
   const known = findKnownRank(coder, value);
   if (known !== undefined) return known;
   if (value.kind === "computed" && value.packed?.coder === coder) return value.packed.rank;

@@ -62,6 +62,10 @@ export interface Literal {
   readonly fields: ReadonlyMap<string, Value>;
   /** Whether it may be used twice. Each use allocates a snapshot, so it cannot be changed. */
   readonly isNamed?: boolean;
+  /** The expression that made it. */
+  readonly site?: object;
+  /** Whether it has a name, and is taken to be only read. See objects.ts. */
+  readonly isVirtual?: boolean;
 }
 
 /** A proxy that the function has created. It is never allocated: its traps are inlined instead. */

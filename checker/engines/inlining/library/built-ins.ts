@@ -108,6 +108,22 @@ const callArrayFrom: BuiltIn = (out, [source = UNDEFINED, callback, receiver]) =
   return result;
 };
 
+/** Returns the key and the value of a literal such as `["term", 1]`. */
+const findKnownEntry = (entry: Value): [string, Value] | undefined => {
+  if (entry.kind !== "literal" || !entry.isArray) return undefined;
+  const [key, value = UNDEFINED] = entry.fields.values();
+  const name: unknown = key?.kind === "constant" ? key.value : undefined;
+  return typeof name === "string" && !isReservedName(name) ? [name, value] : undefined;
+};
+
+const callFromEntries: BuiltIn = (out, [entries = UNDEFINED]) => {
+  const isKnown = entries.kind === "literal" && entries.isArray;
+  const fields = isKnown ? Array.from(entries.fields.values(), findKnownEntry) : undefined;
+  return fields?.every((field) => field !== undefined)
+    ? { kind: "literal", isArray: false, fields: new Map(fields) }
+    : out.compute(`createRecord(${toOwnArray(out, entries).code})`, "object");
+};
+
 const BUILT_INS = new Map<unknown, BuiltIn>([
   ...PURE_FUNCTIONS.map((fn) => [fn, callPure(fn)] as const),
   [Boolean, (out, [value = UNDEFINED]) => out.compute(`!!${toCondition(out, value)}`, "boolean")],
@@ -125,11 +141,7 @@ const BUILT_INS = new Map<unknown, BuiltIn>([
     Object.entries,
     listProperties("objectEntries", (key, value) => toArrayLiteral([constant(key), value])),
   ],
-  [
-    Object.fromEntries,
-    (out, [entries = UNDEFINED]) =>
-      out.compute(`createRecord(${toOwnArray(out, entries).code})`, "object"),
-  ],
+  [Object.fromEntries, callFromEntries],
   [
     equal,
     (out, [a = UNDEFINED, b = UNDEFINED]) =>

@@ -6,11 +6,14 @@ import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
   type Constant,
+  constant,
   isBoolean,
+  toArrayLiteral,
   toPrimitive,
   UNDEFINED,
   type Value,
 } from "../emit/values.ts";
+import { findUnrolledItems } from "./folding.ts";
 import { forEachItem, isStateList, type Visit, type Visitor } from "./loops.ts";
 
 interface CallbackCall {
@@ -140,12 +143,39 @@ const toCall = (
   return { name, list: toNamed(out, target), callback, initial };
 };
 
+/**
+ * `map` and `filter` of a known list give a known list, as in `Object.keys(types).map(...)`. Its
+ * items can then choose fields and functions.
+ */
+const unrollToLiteral = (out: Emitter, call: CallbackCall): Value | undefined => {
+  const { name, list, callback } = call;
+  const items = name === "map" || name === "filter" ? findUnrolledItems(list) : undefined;
+  if (items === undefined) return undefined;
+  const results = items.map((item, i) => {
+    const result = out.call(callback, [item, constant(i), list]);
+    return name === "map" ? result : toCondition(out, result);
+  });
+  if (name === "map") return toArrayLiteral(results as Value[]);
+  if (results.every((test) => typeof test === "boolean"))
+    return toArrayLiteral(items.filter((_, i) => results[i]));
+  const array = createArray(out);
+  for (const [i, item] of items.entries()) {
+    out.emit(`if (${results[i]}) {`);
+    out.emitBranch(() => pushItem(out, array, item));
+    out.emit("}");
+  }
+  return array;
+};
+
 export const callWithCallback = (
   out: Emitter,
   target: Value,
   name: string,
   args: readonly Value[],
-): Value => EMITTERS[name](out, toCall(out, target, name, args));
+): Value => {
+  const call = toCall(out, target, name, args);
+  return unrollToLiteral(out, call) ?? EMITTERS[name](out, call);
+};
 
 /** `list.filter(callback).length`, without the array. */
 export const countMatches = (out: Emitter, list: Value, callback: Value): Value =>

@@ -108,6 +108,7 @@ const readElement = (out: Emitter, list: StatePart, key: Value): Value => {
 };
 
 export const writeMember = (out: Emitter, object: Value, key: Value, value: Value): void => {
+  out.facts.noteEscape(object);
   if (object.kind === "proxy") writeThroughProxy(out, object, key, value);
   else if (object.kind === "computed") {
     out.noteObjectChange(object, key);

@@ -109,6 +109,7 @@ const callWithSpread = (out: Evaluator, target: Value, name: string, list: Value
   if (target.kind === "constant" && target.value === Math && (name === "max" || name === "min"))
     return out.compute(`Math.${name}(...${out.toCode(list)})`, "primitive");
   if (name !== "push") refuse("the arguments of a call have a spread");
+  out.facts.noteEscape(target);
   if (target.kind === "computed") out.emit(`requireArray(${target.code});`);
   else if (target.kind !== "part" || target.place.kind !== "list")
     refuse("push is called on no list");

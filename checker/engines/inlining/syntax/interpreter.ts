@@ -32,7 +32,8 @@ export class Interpreter extends Evaluator {
 
   evaluate(node: Untyped, scope: Scope): Value {
     try {
-      return evaluateExpression(this, node, scope);
+      const value = evaluateExpression(this, node, scope);
+      return value.kind === "literal" && !value.site ? { ...value, site: node } : value;
     } catch (error) {
       if (error instanceof UnsupportedCode) error.node ??= node;
       throw error;

@@ -57,7 +57,10 @@ const applyEquality = (out: Emitter, operator: string, left: Value, right: Value
     return out.compute(`${one.rank} ${operator} ${other.rank}`, "boolean");
   if (isPrimitiveValue(left) || isPrimitiveValue(right)) return undefined;
   const codes = [out.toCode(left), out.toCode(right)];
-  out.noteIdentity(`${codes.join(" === ")} && ${out.refer(isObject)}(${codes[0]})`);
+  out.noteIdentity(
+    `${codes.join(" === ")} && ${out.refer(isObject)}(${codes[0]})`,
+    `${codes.join(" !== ")} && areEqual(${codes.join(", ")})`,
+  );
   if (!out.facts.hasSnapshots) return out.compute(codes.join(` ${operator} `), "boolean");
   if (!isStrict) refuse(`it may compare objects with ${operator}`);
   return out.compute(`${operator === "!==" ? "!" : ""}isSame(${codes.join(", ")})`, "boolean");

@@ -24,7 +24,7 @@ import {
   type Rule,
   SpecGenerator,
 } from "./spec-grammar.ts";
-import { createState, WORLDS } from "./spec-states.ts";
+import { createState, createWorldWithListedRows, WORLDS } from "./spec-states.ts";
 
 const STATE_COUNT = 8;
 /** A generated function may be a mistake in every state, so a rule gets this many tries. */
@@ -38,10 +38,10 @@ describe("the rules of the grammar of specs", () => {
     depth: number,
     tally: Tally,
     inner = ALL_RULES,
+    world = WORLDS[seed % WORLDS.length],
   ) => {
     const below = seededRandom(seed);
     const generator = new SpecGenerator(below, inner);
-    const world = WORLDS[seed % WORLDS.length];
     const functions = rules.map((rule) =>
       generator.generate(rule, generator.pick(ROLES[rule.home]), depth),
     );
@@ -86,6 +86,25 @@ describe("the rules of the grammar of specs", () => {
       compareRules(seed, repeat(ALIAS_RULES, isLarge ? 50 : 6), 1, tally, ROW_RULES);
       expect(tally.differences).toEqual([]);
       expect(tally.answeredShare).toBeGreaterThan(0.25);
+    },
+  );
+
+  test.for(listSeeds(isLarge ? seedCount(8) : 1))(
+    "leave a comparison with the copy of a listed row to the spec's own code, with seed %i",
+    (seed) => {
+      const tally = new Tally();
+      const comparisons = [
+        "s.log.some((row) => row === CONSTANT)",
+        "«L».some((row) => row !== ROWS[«k» % 2])",
+        "[...«L»].includes(CONSTANT)",
+        "new Set(«L»).has(CONSTANT)",
+        "new Map(«L».map((row) => [row, 1])).get(CONSTANT) === 1",
+        "«L».some((row) => equal(row, CONSTANT))",
+      ].map((text): Rule => ({ sort: "B", text, home: "anywhere", isRequired: false }));
+      const rules = [...repeat(comparisons, 6), ...sampleEvenly(ROW_RULES, isLarge ? 200 : 30)];
+      compareRules(seed, rules, 0, tally, ROW_RULES, createWorldWithListedRows());
+      expect(tally.differences).toEqual([]);
+      expect(tally.answeredShare).toBeGreaterThan(0.5);
     },
   );
 

@@ -228,6 +228,14 @@ export const READS: Rules = {
   B: toLines(`
     Object.hasOwn(CONSTANT, "n") && !Object.hasOwn({ above }, "n") && «B»
     Object.hasOwn(LIMITS, «B» ? «Q» : "toString")
+    ((m) => Object.hasOwn(RULES, m?.type) && RULES[m.type](m.n) > m.row.n)({ type: "double", n: «I», row: «R» })
+    (() => { const own = { n: «I», rows: [«R», { n: 1 }] }; return own.rows[0].n + own.rows[1].n > own.n; })()
+    (() => { const own = { n: «I» }; const same = «B» ? own : { ...own }; return same === own; })()
+    Object.keys(RULES).map((name, i) => RULES[name](«I») + i)[0] > «I»
+    Object.keys(LIMITS).filter((name) => name !== "busy").map((name) => s.totals[name]).includes(«I»)
+    Object.keys(LIMITS).filter((name, i, all) => s.totals[name] > i || all.length < «I»).includes(«Q»)
+    Object.fromEntries(["count", "key"].map((name) => [name, s[name]])).key === «k»
+    equal(Object.fromEntries([["m", «N»], ["n", 9], ["n", «N»]]), «R»)
     "toString" in LIMITS && !("n" in LIMITS) && «B»
     K.values.includes(2) && !K.values.includes("2") && «B»
     «B» && «B»
@@ -409,6 +417,12 @@ export const WRITES: Rules = {
     viewOf(s).count = «N»;
     { const me = viewOf(s); me.log = me.log.slice(0, «k»); me.log.push(«R»); }
     «H».push(copyLiteral(«R»));
+    { const $row = { n: «N», m: 0 }; «H».push($row); s.out = $row.n; }
+    { const $row = { n: «N», m: 0 }; const both = { one: $row, all: [$row] }; both.one.m++; s.out = both.all[0].m; }
+    { const own = [«I»]; own.push(...«A»); s.out = own.length; }
+    { const names = Object.keys(LIMITS).filter((name) => name !== "done"); for (const name of names) s.totals[name] = «N»; }
+    { const names = ["idle"].map((name) => name); names.push(«Q»); for (const name of names) s.totals[name] = «N»; }
+    { const body = { type: "Q", n: «N» }; for (const to of Node) if (to === «D») «X».send({ ...body, from: to, to }); }
     { const $row = { n: «N», m: 0 }; s.maybe = copyLiteral($row); $row.m = 1; }
     ;
     s.count += «k»;
@@ -744,6 +758,8 @@ export const ALIASES: Rules = {
     { const $row = s.log[«k»]; «S» «S» $row.n = «N»; «S» }
     { const $row = s.log.find(above(0)); const other = «R»; «S» «S» s.flag = $row === other; }
     { const $row = { n: 1, m: 0 }; «S» «S» «S» s.out = $row.n; }
+    { const $row = { n: 1, m: 0 }; «P» = $row; «S» «S» s.out = $row.n; }
+    { const $row = { n: 1, m: 0 }; const $log = [$row]; s.log = $log; «S» «S» s.out = $log.length + $row.n; }
     { const $log = «L»; const $row = $log[0]; «S» «S» «S» s.out = $log.length + $row.n; }
     { const $log = s.log.filter(above(0)); «S» «S» «S» s.out = lastOf($log); }
     { const $job = s.jobs[0]; const { log: $log, tags: $tags } = $job; «S» «S» «S» s.out = $log.length + $tags.size; }

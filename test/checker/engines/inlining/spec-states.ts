@@ -165,6 +165,21 @@ export const WORLDS: readonly World[] = [
   createWorld("counters and lossy networks", counter(1), "loseNewest"),
 ];
 
+/**
+ * An action lists `ROWS`, so these become the model's own rows. It also lists `CONSTANT`, which is
+ * then a second object with the content of the first of them.
+ */
+export const createWorldWithListedRows = (): World => {
+  const world = createWorld("listed rows", range(0, 3));
+  const listed = { ROWS: HELPERS.ROWS.map((row) => ({ ...row })), CONSTANT: { ...CONSTANT } };
+  const listRows = { params: { one: listed.ROWS, other: [listed.CONSTANT] }, effect: () => {} };
+  return {
+    ...world,
+    faults: { ...world.faults, listRows },
+    captured: { ...world.captured, ...listed },
+  };
+};
+
 /** Returns a state in the form of `init`. Its numbers are small, so that many values are equal. */
 export const createState = (below: (bound: number) => number): Untyped => {
   const pick = <T>(...items: T[]): T => items[below(items.length)];
