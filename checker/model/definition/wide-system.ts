@@ -23,6 +23,7 @@ import {
   tuple,
   variants,
 } from "../../../specs/language/index.ts";
+import { KEEPS_LONG_HISTORY } from "../../../specs/language/system/compile/history.ts";
 import {
   findSystem,
   type Named,
@@ -64,6 +65,7 @@ const widenSpec = memoizeByObject((spec: AnySpec): AnySpec => {
   return findRecompiler(spec)!(definition, (claims) => ({
     faults: claims.faults,
     history: claims.history,
+    [KEEPS_LONG_HISTORY]: true,
     hidden: claims.hidden,
     ...mapValues({ invariants, steps, derived }, (named = {}) =>
       mapValues(named, (holds) => listWideValuesIn(holds, types.listed)),

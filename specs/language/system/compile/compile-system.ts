@@ -16,7 +16,14 @@ import { getInitialValue } from "../initial-value.ts";
 import { buildSystemBounds } from "./bounds.ts";
 import { compileDeliveries } from "./deliveries.ts";
 import { buildReplyGoals, listHeldRequests } from "./held-replies.ts";
-import { buildBagBounds, buildHistory, buildHistoryFields, describeRepeats, excuseWrongCounts } from "./history.ts";
+import {
+  buildBagBounds,
+  buildHistory,
+  buildHistoryFields,
+  describeRepeats,
+  excuseWrongCounts,
+  KEEPS_LONG_HISTORY,
+} from "./history.ts";
 import type { Compilation } from "./layout.ts";
 import { ModelTypes } from "./model-types.ts";
 import { buildNetwork, buildNetworkFaults } from "./network.ts";
@@ -33,13 +40,11 @@ const NO_FIELDS = { [INTERNAL]: oneOf("none") };
 export const compileSystem = (system: SystemDefinition, claims: Untyped): Untyped => {
   const { name, kinds, faults } = system;
   rejectUnknownMembers(`${name}.spec`, claims, CLAIMS);
-  const several = kinds.filter(({ ids }) => ids).map((kind) => kind.name);
-  rejectUnknownMembers(`${name}.faults.stayDown`, faults.stayDown, several);
   const { faults: _, history: remembered = [], ...properties } = claims;
   const types = new ModelTypes();
   const network = Object.keys(system.messages).length > 0 ? buildNetwork(system, types) : undefined;
-  const history = buildHistory(system, types, remembered);
-  const held = listHeldRequests(system, types, history);
+  const history = buildHistory(system, types, remembered, claims[KEEPS_LONG_HISTORY] === true);
+  const held = listHeldRequests(system, types, history, claims[KEEPS_LONG_HISTORY] === true);
   const replyGoals = buildReplyGoals(system, held);
   rejectTakenGoals(name, replyGoals, properties);
   const liveness = { ...properties.liveness, ...replyGoals };

@@ -33,7 +33,12 @@ const findReadFields = (until: unknown, fields: Named): Named => {
 };
 
 /** Returns the requests with an `until`, by the names of their actions. */
-export const listHeldRequests = (system: SystemDefinition, types: ModelTypes, history: Named<Bag>): Named<HeldRequest> => {
+export const listHeldRequests = (
+  system: SystemDefinition,
+  types: ModelTypes,
+  history: Named<Bag>,
+  isLong: boolean,
+): Named<HeldRequest> => {
   const held: Record<string, HeldRequest> = {};
   for (const kind of system.kinds) {
     for (const [label, request] of Object.entries(kind.requests)) {
@@ -44,7 +49,7 @@ export const listHeldRequests = (system: SystemDefinition, types: ModelTypes, hi
       const isRemembered = Object.hasOwn(history, name);
       const fields = { node: types.getIdType(kind), ...(isRemembered ? all : read) };
       held[name] = {
-        ...(isRemembered ? history[name] : createBag(fields, 1)),
+        ...(isRemembered ? history[name] : createBag(fields, 1, isLong)),
         kind,
         request,
         fields,

@@ -25,10 +25,14 @@ const MAX_GROWTH = 32;
 /** A set with many possible entries takes space for each one that it can hold. A bound cuts the search before it is full. */
 const MAX_ENTRIES = 32;
 
-export const createBag = (fields: Named, repeats: number): Bag => {
+/** The key of a claim that only the checker sets. Its random runs pack no states, so their bags can have these larger limits. */
+export const KEEPS_LONG_HISTORY: unique symbol = Symbol.for("quorate.keepsLongHistory") as never;
+const [LONG_REPEATS, LONG_ENTRIES] = [40, 120];
+
+export const createBag = (fields: Named, repeats: number, isLong: boolean): Bag => {
   const entry = record({ ...fields, ...(repeats > 1 && { [NTH]: range(1, repeats) }) });
   const isSmall = countListedValues(entry as Untyped) <= MAX_BITSET_SIZE;
-  return { type: setOf(entry as Untyped, isSmall ? {} : { atMost: MAX_ENTRIES }), repeats };
+  return { type: setOf(entry as Untyped, isSmall ? {} : { atMost: isLong ? LONG_ENTRIES : MAX_ENTRIES }), repeats };
 };
 
 const chooseRepeats = (fields: Named): number => {
@@ -38,7 +42,7 @@ const chooseRepeats = (fields: Named): number => {
 };
 
 /** Returns the bag of each name that the author has listed under `history`. */
-export const buildHistory = (system: SystemDefinition, types: ModelTypes, listed: unknown): Named<Bag> => {
+export const buildHistory = (system: SystemDefinition, types: ModelTypes, listed: unknown, isLong: boolean): Named<Bag> => {
   const location = `${system.name}.history`;
   if (!Array.isArray(listed)) throw new SpecError(`${location}: expected the names of requests or messages, such as ["put"].`);
   const sources: [name: string, fields: Named][] = [
@@ -61,7 +65,7 @@ export const buildHistory = (system: SystemDefinition, types: ModelTypes, listed
     if (found.length > 1) throw new SpecError(`${location}: "${name}" is both a message and a request. Rename one of them.`);
     if (NTH in found[0])
       throw new SpecError(`${location}: the history numbers repeats in "${NTH}". Rename that field of ${name}.`);
-    return createBag(found[0], chooseRepeats(found[0]));
+    return createBag(found[0], isLong ? LONG_REPEATS : chooseRepeats(found[0]), isLong);
   };
   return Object.fromEntries(listed.map((name) => [name, buildBag(name)]));
 };
@@ -87,9 +91,15 @@ export const buildHistoryFields = (history: Named<Bag>): Named<Named> => ({
 /** Returns a bound for each bag that has a size. `variable` is the ghost that holds them. */
 export const buildBagBounds = (variable: string, bags: Named<Bag>): Named<(s: Untyped) => boolean> =>
   Object.fromEntries(
-    Object.keys(bags)
-      .filter((name) => bags[name].type.atMost !== undefined)
-      .map((name) => [`${variable}.${name}.size < ${MAX_ENTRIES}`, (s: Untyped) => s[variable][name].size < MAX_ENTRIES]),
+    Object.entries(bags).flatMap(
+      ([
+        name,
+        {
+          type: { atMost },
+        },
+      ]) =>
+        atMost === undefined ? [] : [[`${variable}.${name}.size < ${atMost}`, (s: Untyped) => s[variable][name].size < atMost]],
+    ),
   );
 
 /** Returns the sentences that tell how far a pass has counted. */
