@@ -2,8 +2,8 @@
 // which is changed in place, so a step costs only as much as it reads and writes.
 import { getAudit } from "../model/audit/spec-audit.ts";
 import { getParameterSchema, type Model } from "../model/definition/model.ts";
+import { createInPlaceState } from "../model/semantics/in-place-steps.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
-import { InPlaceState } from "../runner/in-place/in-place-state.ts";
 import { formatUnknown, formatValue } from "../runner/schema/format.ts";
 import { isValueOf } from "../runner/schema/values.ts";
 import type { PlainState } from "../runner/state/plain-state.ts";
@@ -99,7 +99,7 @@ export class Lockstep {
   private createState(state: PlainState): CurrentState {
     return this.options.useReferenceEngine
       ? new ReferenceState(this.model, state)
-      : new InPlaceState(this.model, state);
+      : createInPlaceState(this.model, state);
   }
 
   /** Returns the state before a step that diverged, unless several of its actions were taken. */

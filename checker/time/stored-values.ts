@@ -1,7 +1,7 @@
 // What an effect sees of a value that it has stored in a part of the state that has instants.
 //
 // The engine gets such a value only when the effect ends. Until then it must behave as it does in
-// the engine's working copy (model/effects/run-effect.ts):
+// the engine's working copy (runner/effects/run-effect.ts):
 //
 //     s.local = s.shared;           // A part of the state is copied.
 //     s.local.expiresAt = s.now;    // So this leaves s.shared as it is.

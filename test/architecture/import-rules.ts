@@ -60,16 +60,19 @@ export const importRules: IForbiddenRuleType[] = [
     { path: "^checker/(simulate|engines/real)/" },
     { path: "^checker/engines/merged/" },
   ),
-  forbid("implementations-know-no-checker", { path: "^impl/" }, { path: "^checker/" }),
   forbid(
-    "only-mappings-know-specs",
-    { path: "^impl/", pathNot: [mapping, "^impl/cli/"] },
-    // The checker and the services decode and escape text alike.
-    { path: "^specs/", pathNot: "^specs/language/text/" },
+    "the-runner-knows-only-the-language",
+    { path: "^checker/runner/" },
+    { path: projectFiles, pathNot: "^(checker/runner|specs/language)/" },
   ),
   forbid(
-    "the-services-command-line-knows-only-the-language",
-    { path: "^impl/cli/" },
+    "implementations-know-only-the-runner",
+    { path: "^impl/" },
+    { path: "^checker/", pathNot: "^checker/runner/" },
+  ),
+  forbid(
+    "only-mappings-know-specs",
+    { path: "^impl/", pathNot: mapping },
     { path: "^specs/", pathNot: "^specs/language/" },
   ),
   forbid("nothing-imports-tests", { path: "^(specs|checker|impl)/" }, { path: "^test/" }),

@@ -9,8 +9,18 @@ import { IMMER_DRAFTABLE, isProbedName, toText } from "../../../specs/language/s
 import { isMapMethod, readMapMethod } from "../../../specs/language/types/map-methods.ts";
 import { formatUnknown } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
-import type { MapSchema, Untyped } from "../schema/schema.ts";
+import type { ListSchema, MapSchema, SparseMapSchema, Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
+import {
+  isSparseMember,
+  type Keys,
+  listKeys,
+  noteAddedKey,
+  readSparseMember,
+  SORTED_KEYS,
+  setKeyPresence,
+  sortKeys,
+} from "../state/sparse-map.ts";
 import { IS_WORKING_COPY } from "../structured-clone.ts";
 import { isLiteral, isObject, noteStored, SEARCH_METHODS } from "./checked-writes.ts";
 import { Collection } from "./collections.ts";
@@ -20,6 +30,23 @@ import { freezeProxyTarget, withCopyingLibraries } from "./libraries.ts";
 import type { StateLocation } from "./state-location.ts";
 import { type Origin, Value } from "./values.ts";
 import { type Part, WorkingCopy } from "./working-copy.ts";
+
+/** The working copy on which an effect is running. */
+let runningCopy: WorkingCopy | undefined;
+
+/**
+ * Lets `read` look at a value that the running effect hands over, such as a message. As in the
+ * method of a set, the parts of the state in it are replaced by their content.
+ */
+export const readHandedValue = <T>(value: unknown, read: (data: Untyped) => T): T => {
+  const copy = runningCopy;
+  if (copy === undefined) return read(value);
+  return copy.inChecker(() => {
+    const data = copy.toData(value);
+    copy.run.addValueToLog(data);
+    return read(data);
+  });
+};
 
 /** Calls an effect on a working copy of `draft`, and then writes the changes to `draft`. */
 export const callOnWorkingCopy = (
@@ -32,6 +59,7 @@ export const callOnWorkingCopy = (
   const copy = new WorkingCopy(run);
   const state = openPart(copy, root, draft);
   copy.lostEdits.state = state;
+  runningCopy = copy;
   try {
     const returned = withCopyingLibraries(() => copy.inSpec(() => effect(state.show(), args)));
     if (run.isStopped) return returned;
@@ -39,6 +67,7 @@ export const callOnWorkingCopy = (
     state.writeBack({ draft }, "draft");
     return returned;
   } finally {
+    runningCopy = undefined;
     copy.finish();
   }
 };
@@ -135,6 +164,11 @@ class Container implements Part, ProxyHandler<object> {
   /** For a list from the draft: its current length, and how many of its old elements are left. */
   #length = 0;
   #keptLength = 0;
+  /** For a list from the draft: the number of calls of `#shift`, and how many took an old element. */
+  #shifts = 0;
+  #shiftsOfSource = 0;
+  /** For a sparse map from the draft: its keys, with the changes so far. */
+  #keys: Keys;
   #proxy: object;
 
   constructor(copy: WorkingCopy, location: StateLocation, source: Untyped, origin: Origin) {
@@ -146,6 +180,7 @@ class Container implements Part, ProxyHandler<object> {
     // The parts of the state in an assigned object are copied now, before they change.
     if (origin !== "draft") for (const name of this.#listNames()) this.#getMember(name);
     else if (location.isList) this.#length = this.#keptLength = source.length;
+    else if (location.isSparse) this.#keys = source[SORTED_KEYS];
   }
 
   #createProxy(): object {
@@ -160,7 +195,19 @@ class Container implements Part, ProxyHandler<object> {
     return this.#origin === "draft" ? this.#length : this.#source.length;
   }
 
+  #getKeys(): Keys {
+    if (this.#origin === "draft") return this.#keys;
+    return sortKeys(this.location.type as MapSchema, this.#source);
+  }
+
+  /** After a `shift`, an element is still filed under the index that it had before. */
+  #toFirstName(name: string): string {
+    return this.#shifts === 0 ? name : String(Number(name) + this.#shifts);
+  }
+
   #listNames(): readonly string[] {
+    if (this.location.isSparse)
+      return [...new Set([...listKeys(this.#getKeys()).map(String), ...this.#members.keys()])];
     if (!this.location.isList) return this.location.names;
     const names: string[] = [];
     for (let i = 0; i < this.#getLength(); i++) names.push(String(i));
@@ -168,21 +215,29 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   #getMember(name: string): Part {
-    const { isList, isPartialMap } = this.location;
+    const { isList } = this.location;
     const isDraft = this.#origin === "draft";
-    const known = this.#members.get(name);
+    const firstName = this.#toFirstName(name);
+    const known = this.#members.get(firstName);
     if (isDraft && known !== undefined) return known.part;
     const isGone = isDraft
       ? isList && Number(name) >= this.#keptLength
       : !Object.hasOwn(this.#source, name);
-    const given = isGone ? (isPartialMap ? null : undefined) : this.#source[name];
+    const given = isGone ? this.#getMissingEntry(known?.given) : this.#source[firstName];
     if (known !== undefined && Object.is(known.given, given)) return known.part;
     const location = this.location.at(name) as StateLocation;
     const part = isDraft
       ? openPart(this.#copy, location, given)
       : storePart(this.#copy, location, given, "nested");
-    this.#members.set(name, { part, given });
+    this.#members.set(firstName, { part, given });
     return part;
+  }
+
+  /** `known` is the result of an earlier call for the same key, if there was one. */
+  #getMissingEntry(known: unknown): unknown {
+    const { isPartialMap, isSparse, type } = this.location;
+    if (isPartialMap) return null;
+    return isSparse ? (known ?? (type as SparseMapSchema).createDefault()) : undefined;
   }
 
   #write(name: string, value: Untyped): void {
@@ -196,13 +251,38 @@ class Container implements Part, ProxyHandler<object> {
       );
     this.#copy.run.addValueToLog([path, name, isLength && value]);
     if (location !== undefined)
-      this.#members.set(name, {
+      this.#members.set(this.#toFirstName(name), {
         part: storePart(this.#copy, location, value, "assigned"),
         given: value,
       });
+    if (this.location.isSparse && this.#origin !== "draft" && (this.#source[name] ?? null) === null)
+      noteAddedKey();
     if (this.#origin !== "draft") this.#getWritableSource()[name] = value;
     else if (isLength) this.#resize(value);
     else if (isList) this.#length = Math.max(this.#length, Number(name) + 1);
+    else if (this.location.isSparse)
+      this.#keys = setKeyPresence(
+        this.location.type as MapSchema,
+        this.#keys,
+        name,
+        value !== null,
+      );
+  }
+
+  /** The built-in method would move each remaining element, which a running node cannot afford. */
+  #shift(): unknown {
+    if (this.#length === 0) return undefined;
+    const first = this.get(this, "0");
+    this.#copy.runWrite(() => {
+      this.#copy.run.addValueToLog([this.location.path, "shift"]);
+      this.#members.delete(this.#toFirstName("0"));
+      this.#shifts++;
+      this.#length--;
+      if (this.#keptLength === 0) return;
+      this.#keptLength--;
+      this.#shiftsOfSource++;
+    });
+    return first;
   }
 
   /**
@@ -221,7 +301,7 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   #resize(length: number): void {
-    for (let i = length; i < this.#length; i++) this.#members.delete(String(i));
+    for (let i = length; i < this.#length; i++) this.#members.delete(String(i + this.#shifts));
     this.#length = length;
     this.#keptLength = Math.min(this.#keptLength, length);
   }
@@ -238,20 +318,25 @@ class Container implements Part, ProxyHandler<object> {
 
   holds(object: unknown): boolean {
     const isHeldAt = (name: string) => this.#members.get(name)?.part.holds?.(object);
-    return object === this || this.#listNames().some(isHeldAt);
+    const names = this.#origin === "draft" ? [...this.#members.keys()] : this.#listNames();
+    return object === this || names.some(isHeldAt);
   }
 
   writeBack(parent: Untyped, name: string): void {
     if (this.#origin === "draft") return this.#writeChanges(this.#source);
+    // The keys that only the old map has get their default entry.
+    if (this.location.isSparse) for (const key of Object.keys(parent[name])) this.#getMember(key);
     if (this.location.isList) parent[name] = this.toData();
     else for (const key of this.#listNames()) this.#getMember(key).writeBack(parent[name], key);
   }
 
   #writeChanges(draft: Untyped): void {
+    for (let i = 0; i < this.#shiftsOfSource; i++) draft.shift();
     if (this.location.isList)
       for (const length of [this.#keptLength, this.#length])
         if (draft.length !== length) draft.length = length;
-    for (const [name, { part }] of this.#members) part.writeBack(draft, name);
+    for (const [name, { part }] of this.#members)
+      part.writeBack(draft, this.#shifts === 0 ? name : String(Number(name) - this.#shifts));
   }
 
   // The rest are the traps of the proxy.
@@ -268,7 +353,12 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   #getInherited(name: string | symbol): unknown {
-    const { type, isArray, isList, isPartialMap } = this.location;
+    const { type, isArray, isList, isPartialMap, isSparse } = this.location;
+    if (isSparse && name === SORTED_KEYS) return this.#getKeys();
+    if (isSparse && isSparseMember(type as MapSchema, name))
+      return readSparseMember(type as MapSchema, name, this.#proxy);
+    if (name === "shift" && this.#origin === "draft" && (type as ListSchema).atMost === Infinity)
+      return () => this.#shift();
     if (isArray && name === "length") return this.#getLength();
     if (isPartialMap && isMapMethod(name, type as MapSchema))
       return readMapMethod(type as MapSchema, name, this.#proxy);
@@ -301,7 +391,7 @@ class Container implements Part, ProxyHandler<object> {
     if (typeof name === "symbol" || this.location.at(name) === undefined) return false;
     if (!this.location.isList) return true;
     if (this.#origin !== "draft") return this.#source[name] !== undefined;
-    const known = this.#members.get(name);
+    const known = this.#members.get(this.#toFirstName(name));
     return known === undefined ? Number(name) < this.#keptLength : known.given !== undefined;
   }
 
@@ -310,6 +400,10 @@ class Container implements Part, ProxyHandler<object> {
   }
 
   ownKeys(): string[] {
+    if (this.location.isSparse)
+      return this.location.isPartialMap
+        ? listKeys(this.#getKeys()).map(String)
+        : [...this.#listNames()];
     return this.location.isArray ? [...this.#listNames(), "length"] : listObjectKeys(this.location);
   }
 

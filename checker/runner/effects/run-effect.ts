@@ -140,6 +140,9 @@ const makeRecordEditable = <Result>(
     if (!next.run.hasDeparted && next.run.edits.includes(log.length)) return next;
     // Editability changed the path before any edit, and only `===` can notice that.
     if ("result" in next || !next.run.hasSameLog(failed)) compared ??= location;
+    // A sparse map cannot list the locations of its entries, but this run has shown which were read.
+    for (const read of next.run.sharedReads)
+      if (read.isInSparseMap) for (const inner of read.listEditable()) candidates.add(inner);
   }
   throw compared === undefined ? error : createIdentityError([compared]);
 };

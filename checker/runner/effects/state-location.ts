@@ -6,6 +6,7 @@ import {
   isArrayMap,
   isPartialMap,
   isScalar,
+  isSparseMap,
   type RecordSchema,
   type ScalarSchema,
   type Schema,
@@ -17,6 +18,7 @@ import {
   describeUnknownMethod,
   StateReadError,
 } from "../state/read-errors.ts";
+import { parseKey } from "../state/sparse-map.ts";
 
 const isRecord = (schema: Schema): schema is RecordSchema =>
   schema.kind === "record" || schema.kind === "ghost";
@@ -29,6 +31,16 @@ export const getKeysByName = memoizeByObject(
   (keys: ScalarSchema): ReadonlyMap<string, unknown> =>
     new Map(keys.values.map((key) => [String(key), key])),
 );
+
+/** The sparse maps that have locations for some of their keys. */
+const sparseParts = new Set<Map<string, unknown>>();
+
+/** A key must have one location throughout a step. Call this between steps, or they would pile up. */
+export const forgetSparseLocations = (): void => {
+  if (sparseParts.size === 0) return;
+  for (const parts of sparseParts) parts.clear();
+  sparseParts.clear();
+};
 
 /** A location in the state. All elements of a list have the same one. */
 export class StateLocation {
@@ -47,6 +59,8 @@ export class StateLocation {
   readonly isList: boolean;
   readonly isCollection: boolean;
   readonly isPartialMap: boolean;
+  /** Whether it is a map with unlisted keys. Its `names` are empty. */
+  readonly isSparse: boolean;
   /** Whether it is a list, or a map over the numbers 0, 1, 2 and so on. */
   readonly isArray: boolean;
   /** Whether it is a record or a map that is edited in place. */
@@ -72,7 +86,8 @@ export class StateLocation {
     this.isList = type.kind === "list";
     this.isCollection = type.kind === "set" || type.kind === "network";
     this.isPartialMap = isPartialMap(type);
-    this.isArray = this.isList || (type.kind === "map" && isArrayMap(type));
+    this.isSparse = isSparseMap(type);
+    this.isArray = this.isList || (type.kind === "map" && !this.isSparse && isArrayMap(type));
     this.hasNamedParts = !this.isValue && (this.isRecord || type.kind === "map");
     this.holdsOnlyValues = holdsOnlyValues(schema);
     this.canBeEdited = this.isRecord || this.isList || type.kind === "set" || type.kind === "map";
@@ -87,6 +102,10 @@ export class StateLocation {
     if (!this.canBeEdited) return [];
     const inner = (this.isList ? ["0"] : this.names).map((name) => this.at(name) as StateLocation);
     return [this, ...inner.flatMap((location) => location.listEditable())];
+  }
+
+  get isInSparseMap(): boolean {
+    return this.#parent !== undefined && (this.#parent.isSparse || this.#parent.isInSparseMap);
   }
 
   get isInList(): boolean {
@@ -114,7 +133,8 @@ export class StateLocation {
         this.names.indexOf(name),
       );
     if (type.kind !== "map") return undefined;
-    const key = getKeysByName(type.keys).get(name);
+    if (this.isSparse) sparseParts.add(this.#parts);
+    const key = this.isSparse ? parseKey(type.keys, name) : getKeysByName(type.keys).get(name);
     if (key === undefined) return undefined;
     return new StateLocation(
       type.values,

@@ -13,8 +13,9 @@ import {
 } from "../../../specs/language/rejected-write.ts";
 import { getRecordPrototype, isInterned } from "../../../specs/language/types/intern.ts";
 import { getMapShape } from "../../../specs/language/types/value-map.ts";
-import type { Untyped } from "../schema/schema.ts";
+import { isSparseMap, type Untyped } from "../schema/schema.ts";
 import { normalize } from "../schema/values.ts";
+import { createSparseView, noteAddedKey, sortKeys } from "../state/sparse-map.ts";
 import { copyOnStore, isLiteral, isObject, noteStored } from "./checked-writes.ts";
 import { type EditableCollection, EditableList, EditableSet } from "./editable-collections.ts";
 import type { EffectRun } from "./effect-run.ts";
@@ -185,6 +186,18 @@ export class WorkingCopy {
   /** Creates an object whose fields are redirected to the record. */
   createView(record: EditableRecord, value: Untyped): object {
     const { names, type } = record.location;
+    if (isSparseMap(type)) {
+      const view = createSparseView(type, {
+        read: (name) => record.read(name),
+        write: (name, entry) => {
+          record.write(name, entry);
+          noteAddedKey();
+        },
+        getKeys: () => sortKeys(type, record.data),
+      });
+      this.#recordsByView.set(view, record);
+      return view;
+    }
     const values = names.map((name) => value[name]);
     const view =
       type.kind === "map" ? getMapShape(type).create(values) : createRecordView(names, values);

@@ -8,8 +8,6 @@
 import { equal } from "../../../specs/language/equal.ts";
 import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import { applyAction, formatStep } from "../../model/semantics/step.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import {
   callEffect,
@@ -20,21 +18,30 @@ import {
   requestRerun,
   SEARCH_METHODS,
 } from "../effects/checked-writes.ts";
+import type { Arguments, Effect } from "../effects/effect.ts";
 import { rerunIfImmerAsks } from "../effects/libraries.ts";
 import { checkIdentity, type RivalObjects, type View, withView } from "../effects/rival-objects.ts";
 import { type EffectEngine, runEffect } from "../effects/run-effect.ts";
-import { getRootLocation, type StateLocation } from "../effects/state-location.ts";
-import type { ListSchema, Untyped } from "../schema/schema.ts";
+import {
+  forgetSparseLocations,
+  getRootLocation,
+  type StateLocation,
+} from "../effects/state-location.ts";
+import type { ListSchema, SparseMapSchema, Untyped } from "../schema/schema.ts";
 import { isValueOf, normalize } from "../schema/values.ts";
+import type { Variables } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
+import { isDefaultEntry, NO_ENTRY } from "../state/sparse-map.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
 import { rejectEffectResult } from "./compute-next-state.ts";
 import { copyContainer } from "./draft.ts";
+import { type Edit, listEdits } from "./edits.ts";
 import { validateChange } from "./next-state.ts";
 import { type Place, type Write, WriteLog } from "./write-log.ts";
 
-const WRITING_METHODS: ReadonlySet<PropertyKey> = new Set([
+/** The methods of an array that change it. */
+export const WRITING_METHODS: ReadonlySet<PropertyKey> = new Set([
   "copyWithin",
   "fill",
   "pop",
@@ -49,7 +56,6 @@ const WRITING_METHODS: ReadonlySet<PropertyKey> = new Set([
 /** A container that an effect has reached, and which is writable from then on. */
 interface OpenPart extends Place {
   readonly parent: OpenPart | undefined;
-  readonly location: StateLocation;
   /** What effects get: a proxy of the container. A set or a network needs none. */
   draft: Untyped;
   /** The parts within it that were opened. An assignment or an undo may have replaced a list since. */
@@ -58,30 +64,50 @@ interface OpenPart extends Place {
   frozen: Untyped;
 }
 
-export class InPlaceState {
+export interface InPlaceAction {
+  readonly effect: Effect;
+  /** The variable that the effect is given in place of the whole state. */
+  readonly upon?: string | undefined;
+  readonly rivals?: RivalObjects | undefined;
+}
+
+/** What the state needs to know of the model or the node that it belongs to. */
+export interface InPlaceOwner<Action> {
+  readonly variables: Variables;
+  /** Names a step in an error. */
+  formatStep(action: Action, args: Arguments): string;
+  /** Takes the step on a plain state, and throws if its result depends on the identity of a rival. */
+  checkRivals?(action: Action, state: PlainState, args: Arguments): void;
+}
+
+export class InPlaceState<Action extends InPlaceAction = InPlaceAction> {
   /** Reads like a plain state, but changes with every step. */
   readonly state: PlainState;
-  readonly #model: Model;
+  readonly #owner: InPlaceOwner<Action>;
   readonly #root: OpenPart;
   /** Validates what the running effect has written. */
   #checks: [place: Place, check: () => void][] = [];
   /** The values that the latest effect has overwritten. */
   readonly #log = new WriteLog();
+  /** The entries of sparse maps that the latest effect has reached, and that are edited in place. */
+  #reachedEntries: [map: OpenPart, name: string][] = [];
 
-  constructor(model: Model, start: PlainState) {
-    this.#model = model;
+  constructor(owner: InPlaceOwner<Action>, start: PlainState) {
+    this.#owner = owner;
     this.state = copyContainer(start);
-    this.#root = this.#open(this.state, getRootLocation(model.variables), undefined, "");
+    this.#root = this.#open(this.state, getRootLocation(owner.variables), undefined, "");
   }
 
   /** Runs the action's effect. If that throws, the state stays as it was. */
-  apply(action: ModelAction, args: Arguments): void {
+  apply(action: Action, args: Arguments): void {
     this.#log.clear();
+    this.#dropDefaultEntries();
+    forgetSparseLocations();
     try {
       // Only the reference engine can tell whether different writes lead to the same state.
       if (action.rivals && this.#mayDependOnIdentity(action, action.rivals, args))
-        applyAction(this.#model, action, this.snapshot(), args);
-      const location = () => formatStep(this.#model, action, args);
+        this.#owner.checkRivals?.(action, this.snapshot(), args);
+      const location = () => this.#owner.formatStep(action, args);
       callSpec(location, "effect", () => this.#runEffect(action, args), [this.state]);
     } catch (error) {
       this.undo();
@@ -100,13 +126,38 @@ export class InPlaceState {
     return this.#log.viewBefore(this.state);
   }
 
-  /** Returns the current state as a frozen plain state, which later steps do not change. */
+  /** Lists what the last `apply` has changed. */
+  listEdits(): Edit[] {
+    return listEdits(this.#log);
+  }
+
+  /** Returns the state as a frozen plain state, which later steps do not change. It must have no sparse map. */
   snapshot(): PlainState {
     return this.#freeze(this.#root);
   }
 
-  #runEffect({ effect, upon }: ModelAction, args: Arguments): void {
-    runEffect(this.#engine, effect, getRootLocation(this.#model.variables, upon), upon, args);
+  /** Reaching an entry stores it. Otherwise each lookup of an unknown key would cost memory for good. */
+  #dropDefaultEntries(): void {
+    if (this.#reachedEntries.length === 0) return;
+    // An inner map comes after the entry that holds it.
+    for (const [{ container, location, children }, name] of this.#reachedEntries.reverse()) {
+      if (!isDefaultEntry(location.type as SparseMapSchema, container[name])) continue;
+      container[name] = NO_ENTRY;
+      children.delete(name);
+    }
+    this.#reachedEntries = [];
+  }
+
+  /** Makes a sparse map store the entry of a key, so that it can be edited in place. */
+  #reachEntry(map: OpenPart, name: string, entry: unknown): void {
+    this.#reachedEntries.push([map, name]);
+    if (Object.hasOwn(map.container, name)) return;
+    this.#remember(map, name);
+    map.container[name] = entry;
+  }
+
+  #runEffect({ effect, upon }: InPlaceAction, args: Arguments): void {
+    runEffect(this.#engine, effect, getRootLocation(this.#owner.variables, upon), upon, args);
   }
 
   readonly #engine: EffectEngine<void> = {
@@ -121,7 +172,7 @@ export class InPlaceState {
   };
 
   /** Whether the effect writes something else if it sees rivals (see rival-objects.ts). */
-  #mayDependOnIdentity(action: ModelAction, rivals: RivalObjects, args: Arguments): boolean {
+  #mayDependOnIdentity(action: InPlaceAction, rivals: RivalObjects, args: Arguments): boolean {
     const listWrites = (view: View) => {
       const writes = tryPredicate(() => {
         this.#runEffect({ ...action, effect: withView(action.effect, view) }, args);
@@ -147,7 +198,6 @@ export class InPlaceState {
   ): OpenPart {
     const part: OpenPart = {
       container,
-      path: location.path,
       parent,
       name,
       location,
@@ -168,7 +218,9 @@ export class InPlaceState {
 
   /** Call this before each write. */
   #remember(part: OpenPart, name: string): void {
-    this.#log.remember(part, name);
+    const isMissing = part.location.isSparse && !Object.hasOwn(part.container, name);
+    if (isMissing) this.#log.rememberMissing(part, name);
+    else this.#log.remember(part, name);
     dropSnapshots(part);
   }
 
@@ -202,6 +254,7 @@ export class InPlaceState {
       // A working copy assigns a record, a map or a set part by part, and moves a list as a copy.
       if (!part.isValue && (!part.isList || DRAFT_ARRAYS.has(value))) requestRerun();
       this.#remember(place, name);
+      if (location.isSparse && part.isList) this.#reachedEntries.push([place, name]);
       if (part.isValue && typeof value !== "object" && isValueOf(part.schema, value)) {
         container[name] = value;
         return true;
@@ -217,6 +270,8 @@ export class InPlaceState {
         rerunIfImmerAsks(name);
         const value = container[name];
         if (typeof value !== "object" || value === null || typeof name !== "string") return value;
+        if (location.isSparse && location.at(name)?.isValue === false)
+          this.#reachEntry(place, name, value);
         const known = place.children.get(name);
         if (known?.container === value) return this.#getDraft(known as OpenPart);
         const part = location.at(name);

@@ -1,12 +1,14 @@
 // Records what an effect overwrites in a state that is changed in place. The log can undo the
 // effect, and show the state as it was before, in time that does not depend on the state's size.
+import type { StateLocation } from "../effects/state-location.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { PlainCollection } from "../state/collections.ts";
+import { NO_ENTRY } from "../state/sparse-map.ts";
 
 /** A writable record, map, list, set or network, and its place in the state. */
 export interface Place {
   readonly container: Untyped;
-  readonly path: string;
+  readonly location: StateLocation;
   readonly parent: Place | undefined;
   /** The field or key under which the parent holds the container. */
   readonly name: string;
@@ -20,7 +22,7 @@ export interface Write {
 }
 
 /** The contents of one container before the effect. */
-interface OldValues {
+export interface OldValues {
   readonly place: Place;
   /** The overwritten values. For a list, the keys are the indices from before any `shift`. */
   readonly byName: Map<string, unknown>;
@@ -36,6 +38,17 @@ export class WriteLog {
     const { byName, shifted } = this.#getOldValues(place);
     const oldName = moveIndex(name, shifted);
     if (!byName.has(oldName)) byName.set(oldName, place.container[name]);
+  }
+
+  /** Call this in place of `remember` for a key that a sparse map does not store. */
+  rememberMissing(place: Place, name: string): void {
+    const { byName } = this.#getOldValues(place);
+    if (!byName.has(name)) byName.set(name, NO_ENTRY);
+  }
+
+  /** What each written container held before. */
+  get oldValues(): ReadonlyMap<unknown, OldValues> {
+    return this.#byContainer;
   }
 
   /** Call this before each `shift` of a list that is not empty. The other elements are not logged. */
@@ -68,7 +81,7 @@ export class WriteLog {
     return [...this.#byContainer.values()].flatMap(({ place, byName, shifted }) =>
       [...byName.keys()].map((oldName) => {
         const name = moveIndex(oldName, -shifted);
-        return { path: place.path, name, value: place.container[name] };
+        return { path: place.location.path, name, value: place.container[name] };
       }),
     );
   }

@@ -77,8 +77,10 @@ const indexInRange = (
 
 /**
  * Returns the index of a value in the domain's declared order, or -1 if it is not in the domain.
+ * All values of an unlisted domain have the index 0.
  */
 export const indexInDomain = (schema: ScalarSchema, value: unknown): number => {
+  if (schema.unlisted !== undefined) return schema.unlisted.has(value) ? 0 : -1;
   const index = indexInList(schema, value);
   if (index >= 0 || !areCountersRaised()) return index;
   const raised = getRaisedNumbering(schema).indexOf(value);

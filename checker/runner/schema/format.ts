@@ -107,7 +107,7 @@ export const formatSchema = (schema: Schema): string => {
     case "tuple":
       return `tuple(${schema.items.map(formatSchema).join(", ")})`;
     case "list":
-      return `a list of ${formatSchema(schema.of)}, at most ${schema.atMost}`;
+      return `a list of ${formatSchema(schema.of)}${schema.atMost === Infinity ? "" : `, at most ${schema.atMost}`}`;
     case "set":
       return `a set of ${formatSchema(schema.of)}`;
     case "optional":

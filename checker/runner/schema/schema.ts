@@ -13,6 +13,18 @@ import { memoizeByObject } from "./memoize.ts";
 type Named<T> = Readonly<Record<string, T>>;
 
 /**
+ * A running node has types with too many values to list, such as a counter without a bound
+ * (node/real-types.ts). Such a type says itself which values it has. A search never meets one.
+ */
+export interface UnlistedValues {
+  has(value: unknown): boolean;
+  /** Like `compareValues`. */
+  compare(a: Untyped, b: Untyped): number;
+  /** Like `canonicalize`, for a value that the type has. */
+  canonicalize(value: Untyped): unknown;
+}
+
+/**
  * A type whose values are all listed in `values`, in declared order. A value may be an object, such
  * as a subset.
  */
@@ -39,6 +51,8 @@ export interface ScalarSchema {
   readonly greatest?: number;
   /** For a `counter`, the highest value within the bounds. */
   readonly bound?: number;
+  /** If this is set, `values` is empty. */
+  readonly unlisted?: UnlistedValues;
 }
 /** An `optional` of a type with a set, a map or very many values. It does not list them. */
 export interface UnlistedOptionalSchema {
@@ -73,6 +87,13 @@ export interface MapSchema {
   readonly kind: "map";
   readonly keys: ScalarSchema;
   readonly values: Schema;
+  readonly unlisted?: UnlistedValues;
+}
+/** A map whose keys are unlisted. It stores only the entries that differ from a default. */
+export interface SparseMapSchema extends MapSchema {
+  readonly unlisted: UnlistedValues;
+  /** Returns the entry of a key that was never written. For a partial map, that is null. */
+  createDefault(): unknown;
 }
 export interface NetworkSchema {
   readonly kind: "network";
@@ -152,6 +173,9 @@ export const hasMissingKeys = (type: Schema): boolean => isDeclaredPartial(type)
 
 /** Whether the map is an array, as one over `range(0, 2)` is. */
 export const isArrayMap: (map: MapSchema) => boolean = memoizeByObject(isStoredAsArray);
+
+export const isSparseMap = (schema: Schema): schema is SparseMapSchema =>
+  schema.kind === "map" && schema.unlisted !== undefined;
 
 export const isPartialMap = (schema: Schema): boolean =>
   schema.kind === "map" && schema.values.kind === "optional";

@@ -40,6 +40,7 @@ export const matchesSchema = (schema: Schema, value: Untyped): boolean => {
         fieldsMatch(schema.shapes[value.type], value)
       );
     case "map": {
+      if (schema.unlisted) return schema.unlisted.has(value);
       const entries = getMapShape(schema).listEntries(value);
       return entries !== undefined && allMatch(schema.values, entries);
     }
@@ -134,6 +135,7 @@ const locateMismatch = (schema: Schema, value: Untyped, path: string): TypeMisma
       }
       return locateInFields(schema.shapes[value.type], value, path || value.type);
     case "map": {
+      if (schema.unlisted) return schema.unlisted.has(value) ? undefined : createMismatch();
       const { keys, values } = schema;
       const entries = getMapShape(schema).listEntries(value);
       if (entries === undefined)

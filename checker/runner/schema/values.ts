@@ -34,7 +34,8 @@ type Fields = Readonly<Record<string, Schema>>;
  */
 export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number => {
   if (a === b) return 0;
-  if (isScalar(schema)) return indexInDomain(schema, a) - indexInDomain(schema, b);
+  if (isScalar(schema))
+    return schema.unlisted?.compare(a, b) ?? indexInDomain(schema, a) - indexInDomain(schema, b);
   switch (schema.kind) {
     case "tuple":
       return compareLexicographically(schema.items.length, (i) =>
@@ -54,6 +55,7 @@ export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number =>
     case "ghost":
       return compareFields(schema.fields, a, b);
     case "map": {
+      if (schema.unlisted) return schema.unlisted.compare(a, b);
       const [one, other] = [a, b].map((map) => getMapShape(schema).listEntries(map)!);
       return compareLexicographically(one.length, (i) =>
         compareValues(schema.values, one[i], other[i]),
@@ -158,12 +160,10 @@ const rejectValue = (schema: Schema, value: unknown): never => {
   );
 };
 
-const canonicalizeScalar = (
-  schema: Schema & { readonly values: readonly unknown[] },
-  value: unknown,
-): unknown => {
-  const index = indexInDomain(schema as Untyped, value);
-  return index < 0 ? rejectValue(schema, value) : getDomainValue(schema as ScalarSchema, index);
+const canonicalizeScalar = (schema: ScalarSchema, value: unknown): unknown => {
+  const index = indexInDomain(schema, value);
+  if (index < 0) return rejectValue(schema, value);
+  return schema.unlisted ? schema.unlisted.canonicalize(value) : getDomainValue(schema, index);
 };
 
 const internItems = (schema: TupleSchema | ListSchema, value: Untyped): object => {
@@ -186,6 +186,11 @@ const internMembers = (schema: SetSchema, value: Untyped): object => {
 };
 
 const internEntries = (schema: MapSchema, value: Untyped): object => {
+  const { unlisted } = schema;
+  if (unlisted)
+    return unlisted.has(value)
+      ? (unlisted.canonicalize(value) as object)
+      : rejectValue(schema, value);
   const shape = getMapShape(schema);
   const entries = shape.listEntries(value) ?? rejectValue(schema, value);
   return shape.intern(entries.map((entry) => canonicalize(schema.values, entry)));

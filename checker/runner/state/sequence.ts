@@ -130,3 +130,38 @@ export const areSameTrees = <T>(a: Sequence<T>, b: Sequence<T>): boolean => {
   if (!a || !b || a.item !== b.item) return false;
   return areSameTrees(a.left, b.left) && areSameTrees(a.right, b.right);
 };
+
+/**
+ * Compares two sorted sequences of distinct items. It skips the subtrees that they share, so after a
+ * few edits it visits only a few paths.
+ */
+export const diffSequences = <T>(
+  before: Sequence<T>,
+  after: Sequence<T>,
+  order: (a: T, b: T) => number,
+): { readonly added: T[]; readonly removed: T[] } => {
+  const added: T[] = [];
+  const removed: T[] = [];
+  // Each stack has the subtrees that are still to be compared, with the first one on top.
+  const [olds, news] = [before, after].map((root) => (root ? [root] : []));
+  while (olds.length > 0 || news.length > 0) {
+    const [old, now] = [olds.at(-1), news.at(-1)];
+    if (old !== now && Math.max(getHeight(old), getHeight(now)) > 1) {
+      splitTop(getHeight(old) >= getHeight(now) ? olds : news);
+      continue;
+    }
+    const comparison = old === now ? 0 : !old ? 1 : !now ? -1 : order(old.item, now.item);
+    if (comparison < 0) removed.push(old!.item);
+    if (comparison > 0) added.push(now!.item);
+    if (comparison <= 0) olds.pop();
+    if (comparison >= 0) news.pop();
+  }
+  return { added, removed };
+};
+
+const splitTop = <T>(stack: TreeNode<T>[]): void => {
+  const { left, item, right } = stack.pop() as TreeNode<T>;
+  if (right) stack.push(right);
+  stack.push(createNode(undefined, item, undefined));
+  if (left) stack.push(left);
+};

@@ -8,6 +8,7 @@ import {
   areSameTrees,
   countLeading,
   createSequence,
+  diffSequences,
   findFirstEqual,
   getItem,
   getLength,
@@ -141,6 +142,11 @@ export class TreeContents {
 
   cleared(): TreeContents {
     return new TreeContents(this.#layout, undefined, new Map());
+  }
+
+  /** Lists the members that a set has gained and lost since an earlier version. */
+  diffFrom(before: TreeContents): { readonly added: unknown[]; readonly removed: unknown[] } {
+    return diffSequences(before.#all, this.#all, this.#layout.order);
   }
 
   /** If this is true, both have the same members. It is true after the same writes. */

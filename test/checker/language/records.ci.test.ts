@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { check, resultText, simulate } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { createInPlaceState } from "../../../checker/model/semantics/in-place-steps.ts";
 import { stateToJson } from "../../../checker/model/semantics/json.ts";
 import { applyAction } from "../../../checker/model/semantics/step.ts";
-import { InPlaceState } from "../../../checker/runner/in-place/in-place-state.ts";
 import { buildState } from "../../../checker/runner/state/build-state.ts";
 import {
   boolean,
@@ -106,7 +106,7 @@ const run = (effect: Effect, engine: "reference" | "in place") => {
   const start = buildState(model.variables, model.initials[0], "init");
   if (engine === "reference")
     return stateToJson(model.variables, applyAction(model, model.actions[0], start, {}));
-  const inPlace = new InPlaceState(model, start);
+  const inPlace = createInPlaceState(model, start);
   inPlace.apply(model.actions[0], {});
   return stateToJson(model.variables, inPlace.snapshot());
 };

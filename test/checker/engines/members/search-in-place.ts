@@ -2,16 +2,16 @@
 // search, so this takes all steps of a spec whose states form a tree.
 
 import type { Model } from "../../../../checker/model/definition/model.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import { isActionEnabled, listArguments } from "../../../../checker/model/semantics/step.ts";
 import { evaluatePredicate } from "../../../../checker/runner/call-spec.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import type { PlainState } from "../../../../checker/runner/state/plain-state.ts";
 
 /** Each step is undone before the next, so a write that the log has missed shows there. */
 const listSuccessors = (model: Model, start: PlainState): PlainState[] => {
-  const inPlace = new InPlaceState(model, start);
+  const inPlace = createInPlaceState(model, start);
   const { state } = inPlace;
   const successors: PlainState[] = [];
   for (const action of model.actions)

@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
@@ -190,7 +190,7 @@ test("generated effects compute what JavaScript does, and at most 2% are refused
       compile(body, 1)(unmarked);
       expected = toText(unmarked);
     }
-    const inPlace = new InPlaceState(model, start);
+    const inPlace = createInPlaceState(model, start);
     inPlace.apply(model.actions[0], {});
     if ([next, inPlace.snapshot()].some((one) => JSON.stringify(one) !== expected))
       wrong.push(body);

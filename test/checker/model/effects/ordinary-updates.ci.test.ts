@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import { EffectWatch } from "../../../../checker/model/audit/effect-watch.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
@@ -241,7 +241,10 @@ describe.each(Object.entries(UPDATES))("%s", (name, [effect, changes]) => {
 
   test("in every engine", async () => {
     const model = buildModel(subject);
-    const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    const inPlace = createInPlaceState(
+      model,
+      buildState(model.variables, model.initials[0], "init"),
+    );
     inPlace.apply(model.actions[0], {});
     expect(JSON.stringify(inPlace.snapshot())).toBe(expected);
     for (const options of [

@@ -3,7 +3,7 @@
 import { expect } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
@@ -147,7 +147,10 @@ export const compareWithJavaScript = async (
     if (errors[0] !== undefined) continue;
     expect(results[0]).toMatchObject({ verdict: "verified", states: 2 });
     const model = buildModel(subject);
-    const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    const inPlace = createInPlaceState(
+      model,
+      buildState(model.variables, model.initials[0], "init"),
+    );
     inPlace.apply(model.actions[0], {});
     expect(equal(inPlace.snapshot(), expected), "in place").toBe(true);
   }

@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/index.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
-import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { InPlaceState } from "../../../../checker/model/semantics/in-place-state.ts";
-import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
+import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
+import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
   boolean,
   instance,
@@ -100,7 +100,7 @@ describe.each(variants)("an edit of %s", (_, [type, original, edit], isFrozen) =
   test("leaves an assigned constant unchanged in lockstep", () => {
     const { constant, subject } = createSubject();
     const model = buildModel(subject);
-    const state = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    const state = createInPlaceState(model, buildState(model.variables, model.initials[0], "init"));
     for (let step = 0; step < 2; step++) state.apply(model.actions[0], {});
     const expected = { value: edited, isDone: true, isConstantKept: true };
     expect(JSON.stringify(state.snapshot())).toBe(JSON.stringify(expected));
@@ -126,7 +126,7 @@ test("an effect that assigns frozen rows and reads them needs no second run", ()
       actions: { reset: { effect } },
     });
   const model = buildModel(instance(define, {}));
-  const state = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+  const state = createInPlaceState(model, buildState(model.variables, model.initials[0], "init"));
   state.apply(model.actions[0], {});
   expect([runs, state.state.isSame]).toEqual([1, true]);
 });

@@ -10,8 +10,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import { applyAction, listArguments } from "../../../../checker/model/semantics/step.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
@@ -127,7 +127,10 @@ test("an invalid element is found after a shift has moved it, unless it was shif
     },
   ]);
   const errors = [0, 1, 2].map((shifts) => {
-    const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+    const inPlace = createInPlaceState(
+      model,
+      buildState(model.variables, model.initials[0], "init"),
+    );
     return attempt(() => inPlace.apply(model.actions[0], { value: shifts })).error;
   });
   expect(errors).toEqual(["bound", "bound", undefined]);
@@ -162,7 +165,7 @@ test.for(Object.entries(REPLACEMENTS))(
       [],
     );
     const start = buildState(model.variables, model.initials[0], "init");
-    const inPlace = new InPlaceState(model, start);
+    const inPlace = createInPlaceState(model, start);
     const expected = attempt(() => applyAction(model, model.actions[0], start, {}));
     const actual = attempt(() => inPlace.apply(model.actions[0], {}));
     expect([expected.error, actual.error], expected.message).toEqual([error, error]);
@@ -175,7 +178,7 @@ test.for(Object.entries(REPLACEMENTS))(
 test("the state before a step shares what has not changed, and cannot be written", () => {
   // The effect reads the log and node 1, but writes only to node 0.
   const model = createMixedModel([(s) => s.node[0].seen.add(s.log[0] + s.node[1].seen.size)]);
-  const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
+  const inPlace = createInPlaceState(model, buildState(model.variables, model.initials[0], "init"));
   inPlace.apply(model.actions[0], { value: 0 });
   const before: Untyped = inPlace.getPrevious();
   const after: Untyped = inPlace.state;
@@ -237,7 +240,7 @@ test.for(Object.entries(COMPARISONS))(
     const [action] = model.actions;
     const start = buildState(model.variables, model.initials[0], "init");
     const [args] = listArguments(model, action, start);
-    const inPlace = new InPlaceState(model, start);
+    const inPlace = createInPlaceState(model, start);
     const expected = attempt(() => applyAction(model, action, start, args));
     expect(action.rivals).toBeDefined();
     expect(expected.message ?? "").toMatch(isError ? /is compared by identity/ : /^$/);

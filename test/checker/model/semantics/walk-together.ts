@@ -2,13 +2,13 @@
 
 import { expect } from "vitest";
 import type { Model } from "../../../../checker/model/definition/model.ts";
+import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import {
   applyAction,
   isActionEnabled,
   listArguments,
 } from "../../../../checker/model/semantics/step.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
-import { InPlaceState } from "../../../../checker/runner/in-place/in-place-state.ts";
 import { isCausedByBound } from "../../../../checker/runner/schema/bounds.ts";
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
@@ -29,7 +29,7 @@ export const walkTogether = (model: Model, seed: number, length: number): number
   const tape = new Tape({ seed });
   const keyOf = (state: Untyped) => getStateKey(model.variables, state);
   let state = buildState(model.variables, model.initials[0], "init");
-  const inPlace = new InPlaceState(model, state);
+  const inPlace = createInPlaceState(model, state);
   const snapshots: [snapshot: Untyped, key: string][] = [];
   let steps = 0;
   for (let tries = 0; tries < length; tries++) {
