@@ -39,6 +39,8 @@ const KEY_LISTERS = [
   "Reflect.ownKeys",
 ];
 
+const CONVERSIONS = /^(String|Number|BigInt|parseInt|parseFloat|Math\.\w+)$/;
+
 const OBJECT_WRITERS = /^(Object|Reflect)\.(assign|set|defineProperty|deleteProperty)$/;
 
 /** Returns undefined if nothing is known about the function. `name` may be `Object.keys`. */
@@ -48,6 +50,7 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
   if (first === undefined) return undefined;
   if (KEY_LISTERS.includes(name))
     site.seen.keyListings.push({ node: site.node, lister: name.split(".")[1], map: site.args[0] });
+  if (CONVERSIONS.test(name)) site.seen.noteInspection(site.node, ...values);
   if (OBJECT_WRITERS.test(name)) {
     const { node, scope, args, seen } = site;
     seen.possibleWrites.push({ node, scope, target: args[0], operation: name, isVariable: false });
@@ -68,6 +71,11 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
     case "ids":
     case "orderedIds":
       return site.scope.isInStep ? undefined : createSequence(createTyped(ANY_ID));
+    case "opaque":
+    case "counter":
+      return site.scope.isInStep
+        ? undefined
+        : { ...createSequence(createUnknown()), unbounded: name };
     case "Boolean":
       site.seen.truthTests.push(site.args[0]);
       return createUnknown();
@@ -150,6 +158,7 @@ export const callMethod = (receiver: Operand, name: string, site: CallSite): Val
       return createUnknown();
     case "sort":
     case "toSorted":
+      if (first === undefined) site.seen.noteInspection(site.node, item);
       site.call(first, [item, item]);
       return createSequence(item);
     case "values":

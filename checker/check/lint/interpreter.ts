@@ -153,7 +153,10 @@ export class Interpreter {
         return { kind: "constant", value: node.quasis[0].value.cooked ?? "", node };
       case "Identifier":
         if (node.name === "undefined") return { kind: "constant", value: undefined, node };
-        return scope.find(node.name)?.getValue() ?? createUnknown();
+        return this.#observe(scope).noteMention(
+          node,
+          scope.find(node.name)?.getValue() ?? createUnknown(),
+        );
       case "ThisExpression":
         return scope.find("this")?.getValue() ?? createUnknown();
       case "ArrowFunctionExpression":
@@ -293,6 +296,7 @@ export class Interpreter {
       this.#observe(scope).typeTests.push({ node, scope, subject: node.left.argument });
     const [left, right] = [this.#toOperand(node.left, scope), this.#toOperand(node.right, scope)];
     if (isEquality) this.#compare(node, left, right, operator, scope);
+    else if (operator !== "in") this.#observe(scope).noteInspection(node, left.value, right.value);
     if (operator === "in") this.#observe(scope).keyTests.push({ node, value: right.value });
   }
 
@@ -325,6 +329,8 @@ export class Interpreter {
     if (key === "length" && owner.kind === "sequence" && owner.entriesOf !== undefined)
       this.#observe(scope).keyTests.push({ node, value: owner.entriesOf });
     const member = getMember(owner, key);
+    this.#observe(scope).noteInspection(node, owner);
+    if (member !== owner) this.#observe(scope).noteMention(node, member);
     const mayStop =
       node.type === "OptionalMemberExpression" &&
       (owner.kind !== "typed" || owner.mayBeUndefined || owner.schemas.some(isNullable));
@@ -392,6 +398,7 @@ export class Interpreter {
     const receiver = isMember(callee) ? this.#toOperand(callee.object, scope) : undefined;
     const key = isMember(callee) ? this.#getKey(callee, scope) : "";
     const target = receiver ? getMember(receiver.value, key) : this.#evaluate(callee, scope);
+    if (receiver) this.#observe(scope).noteInspection(node, receiver.value);
     const args = node.arguments.map((argument) => this.#toOperand(argument, scope));
     // After a spread argument, the positions of the others are not known.
     const spreadAt = node.arguments.findIndex(({ type }) => type === "SpreadElement");

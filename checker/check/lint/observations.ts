@@ -75,6 +75,22 @@ export class Observations {
   readonly changedAt: Map<Value, number> = new Map();
   /** The action that makes each comparison. A computed name is given as "". */
   readonly actions: Map<Comparison, string> = new Map();
+  /** Whether the handlers of a system are being visited. The next two lists are only about those. */
+  isInHandlers = false;
+  /** The mentions of a domain that `opaque` or `counter` has made. */
+  readonly unboundedUses: { readonly node: Node; readonly type: "opaque" | "counter" }[] = [];
+  /** The expressions that order a value, compute with it, or read a member of it. */
+  readonly inspections: Operand[] = [];
+
+  noteMention(node: Node, value: Value): Value {
+    if (this.isInHandlers && value.kind === "sequence" && value.unbounded !== undefined)
+      this.unboundedUses.push({ node, type: value.unbounded });
+    return value;
+  }
+
+  noteInspection(node: Node, ...values: Value[]): void {
+    if (this.isInHandlers) this.inspections.push(...values.map((value) => ({ node, value })));
+  }
 
   noteChange(...values: Value[]): void {
     for (const value of values)

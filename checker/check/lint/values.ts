@@ -72,6 +72,8 @@ export interface Sequence {
   readonly item: Value;
   /** For `Object.keys(map)` and the like, the map. */
   readonly entriesOf?: Value;
+  /** Set for a domain that has no end in a running node, and for its `values`. */
+  readonly unbounded?: "opaque" | "counter";
 }
 
 /** A function of the project. */

@@ -35,6 +35,7 @@ export const visitSystem = (
   sources: readonly SourceText[],
 ): void => {
   const findHandler = createHandlerFinder(interpreter, spec, sources);
+  interpreter.seen.isInHandlers = true;
   for (const kind of system.kinds) {
     const start = findHandler({ kind, label: "start", code: kind.start }, ["start"]);
     interpreter.call(start, [createMe(spec, kind)], "effect");

@@ -131,7 +131,7 @@ test("a variable of the function that builds the system is outside the nodes", (
 
 test("constants, local collections and a memo of a pure helper are no mistakes", () => {
   const outside = `const PRICES = new Map([["open", 1]]); const memo = new Map(); const double = (n) => { if (!memo.has(n)) memo.set(n, 2 * n); return memo.get(n); };`;
-  const code = `const ids = new Set(me.log); ids.add(m.id); me.placed.set(m.id, true); me.log.sort();
+  const code = `const ids = new Set(me.log); ids.add(m.id); me.placed.set(m.id, true); me.log.reverse();
     if (me.placed.get(m.id) !== undefined && m.tip !== null) me.count = double(PRICES.get(me.status)) + ids.size;`;
   expect(examineNode(`on: { Charge(me, m) { ${code} } }`, outside)).toEqual([]);
 });
