@@ -11,7 +11,7 @@ import { temporaryFolder } from "../support/temporary-folder.ts";
 const ROOT = resolve(import.meta.dirname, "../..");
 const COMPILER = join(ROOT, "node_modules/typescript/bin/tsc");
 const FOLDER = "test/language/mistakes";
-const FILES = ["types.ts", "actions.ts", "properties.ts", "models.ts"];
+const FILES = ["types.ts", "actions.ts", "properties.ts", "models.ts", "systems.ts"];
 const EXPECTED = /^\s*\/\/ @ts-expect-error (.*)$/;
 
 interface CompilerError {

@@ -80,6 +80,7 @@ const broadcast = (context: HandlerContext, message: Untyped): void =>
 
 const resetTimer = (context: HandlerContext, name: string, key: Untyped): void => {
   const { kind } = context;
+  if (Object.hasOwn(kind.omitted.timers, name)) return;
   if (!Object.hasOwn(kind.timers, name) || kind.timers[name].after === undefined) {
     const timeouts = Object.keys(kind.timers).filter((timer) => kind.timers[timer].after !== undefined);
     throw new SpecError(

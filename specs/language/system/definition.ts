@@ -18,6 +18,8 @@ export interface NodeKind {
   readonly on: Named;
   readonly timers: Named;
   readonly requests: Named;
+  /** What `when: false` has left out. Other code may still name it, as in `me.resetTimer("resend")`. */
+  readonly omitted: { readonly timers: Named; readonly requests: Named };
   /** For each old version, a function from its durable fields as JSON to those of the next version. */
   readonly migrate: Readonly<Record<number, (old: Untyped) => Untyped>>;
 }

@@ -13,6 +13,6 @@ export type Opaque<Name extends string, T = string> = Id<Name> & { readonly [pay
 export const opaque = <T = string, const Name extends string = string>(
   name: Name,
   checkedValues: number,
-): Domain<Opaque<Name, NoInfer<T>>> => Object.assign(ids(name, checkedValues), { isOpaque: true }) as never;
+): NoInfer<Domain<Opaque<Name, T>>> => Object.assign(ids(name, checkedValues), { isOpaque: true }) as never;
 
 export const isOpaque = (type: unknown): boolean => (type as { readonly isOpaque?: boolean })?.isOpaque === true;

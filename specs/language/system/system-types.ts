@@ -3,10 +3,10 @@ import type { MutableSteps } from "../mutant.ts";
 import type { Definition, Spec } from "../spec.ts";
 import type { Domain, Id, MemberOf } from "../types/domain.ts";
 import type { InFlightMessages, Network } from "../types/network.ts";
-import type { SetDraft } from "../types/set-types.ts";
-import type { MapOf, PartialMapOf, PartialMapWrites, RecordOf, SetOf } from "../types/state.ts";
+import type { SetQueries } from "../types/set-types.ts";
+import type { MapOf, RecordOf } from "../types/state.ts";
 import type { Storable } from "../types/storable.ts";
-import type { Fields, GuardState, Hidden, Initial, Read, Type, ValueType } from "../types/type.ts";
+import type { Fields, GuardState, Hidden, Ignorable, Initial, Read, Type, ValueType, Verbatim, Write } from "../types/type.ts";
 import type { Opaque } from "./opaque.ts";
 
 /** One node by its name, or several of a kind by their ids. */
@@ -28,29 +28,19 @@ type Body<M, T extends keyof M> = T extends unknown ? Flat<{ readonly type: T } 
 type Message<M, T extends keyof M, W> = T extends unknown
   ? Flat<Body<M, T> & { readonly from: ValueOf<End<M[T], "from", W>>; readonly to: ValueOf<End<M[T], "to", W>> }>
   : never;
-type Received<M, T extends keyof M, W> = { readonly [K in keyof Message<M, T, W>]: Storable<Message<M, T, W>[K]> } & {};
+type Storables<V> = { readonly [K in keyof V]: Storable<V[K]> } & {};
+type Received<M, T extends keyof M, W> = Storables<Message<M, T, W>>;
 
-/** A field as a handler edits it. What lies inside a list, a set or an optional is replaced, and never edited. */
-type Draft<T> = T extends { readonly kind: "list" }
-  ? ValueOf<T> extends readonly (infer Row)[]
-    ? Row[]
-    : never
-  : T extends SetOf<infer V>
-    ? SetDraft<V>
-    : T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
-      ? Drafts<F>
-      : T extends MapOf<infer K, any, any, any, any, infer V>
-        ? T extends { readonly write?: { clear(): void } | undefined }
-          ? T extends PartialMapOf<K, infer Entry>
-            ? { [Key in K & PropertyKey]: Entry | null } & PartialMapWrites<K, Entry>
-            : never
-          : { [Key in K & PropertyKey]: Draft<V> }
-        : ValueOf<T>;
-type Drafts<F> = { -readonly [K in keyof F as F[K] extends { kind: "set" } ? never : K]: Draft<F[K]> } & {
-  readonly [K in keyof F as F[K] extends { kind: "set" } ? K : never]: Draft<F[K]>;
-};
+/** Without `as const`, the compiler forgets which node a message in a constant goes to. The text appears in its error. */
+export type RequireNamedNodes<M> = string extends { [T in keyof M]: M[T][keyof M[T] & ("from" | "to")] }[keyof M]
+  ? 'write "as const" after the constant that has these messages'
+  : unknown;
 
-interface Operations<M, W, Resets extends unknown[]> {
+/** For each timer, the arguments that `resetTimer` takes after its name. */
+type TimerKeys = Record<string, unknown[]>;
+
+/** The members of `me` that are not fields. */
+export interface Operations<M, W, Keys extends TimerKeys> {
   /** This node. */
   readonly id: ValueOf<W>;
   /** Sends a message. It leaves once the durable fields are on disk. */
@@ -61,23 +51,26 @@ interface Operations<M, W, Resets extends unknown[]> {
   /** Sends a message to every other node that receives this type. */
   broadcast<T extends TypesAt<M, "from", W>>(message: { readonly type: T } & NoInfer<Body<M, T>>): void;
   /** Starts the wait of a timer with `after` again, as a heartbeat does for an election. One with `forEach` needs the key. */
-  resetTimer(...timer: Resets): void;
+  resetTimer<Name extends keyof Keys & string>(name: Name, ...key: Keys[Name]): void;
 }
 
 /**
  * The type of `me`, for the parameter of a helper. `Me<typeof fields>` has those fields. A helper that sends also needs the
  * messages and the node: `Me<typeof durable & typeof volatile, typeof messages, typeof Server>`.
  */
-export type Me<F, M = Record<never, never>, W = Who, Resets extends unknown[] = [name: any, key?: any]> = Flat<Drafts<F>> &
-  Operations<M, W, Resets>;
-type ReadOnlyMe<W, F> = Flat<Read<F> & { readonly id: ValueOf<W> }>;
+export type Me<F, M = Record<never, never>, W = Who> = Write<F> & Operations<M, W, any>;
+type Self<F, M, W, TN extends string, E> = Write<F> & Operations<M, W, { [K in TN]: RowKey<F, Lookup<E, K>> }>;
+type ReadOnlySelf<W, F> = Read<F> & { readonly id: ValueOf<W> };
 
-/** The return type of a handler. It accepts `(me) => me.voters.delete(n)`, but no promise. */
+/** A function that gets `me`. That is a type parameter only so that errors call it `Me`, and do not print all its fields. */
+type Handler<Node, Inputs extends unknown[], Result> = NoInfer<<Me extends Node>(me: Me, ...inputs: Inputs) => Result>;
+
+/** The return type of a handler. It accepts `(me) => me.voters.delete(n)`, but no promise or other object. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a plain `void` would accept an async function.
-type Done = void | undefined | boolean | number;
+type NoPromise = void | undefined | boolean | number | string | symbol | null | Ignorable;
 type DelayMs = number | readonly [min: number, max: number];
 
-interface Choosing<C, Effect> {
+export interface Choosing<C, Effect> {
   /** The checker tries every combination of these values. A running node draws one at random. */
   readonly choose?: C;
   /** Runs atomically. The last argument has what was chosen. */
@@ -86,45 +79,59 @@ interface Choosing<C, Effect> {
 
 /** The key that a timer's functions get, as a list of arguments. It is empty for a timer without `forEach`. */
 type RowKey<F, Field> = Field extends keyof F ? (F[Field] extends { readonly keys: Domain<infer K> } ? [key: K] : []) : [];
-type Resets<F, TN, E> = TN extends unknown ? [name: TN, ...RowKey<F, Lookup<E, TN>>] : never;
 type MapNames<F> = { [K in keyof F]: F[K] extends { readonly kind: "map" } ? K : never }[keyof F];
+type ForEach<Name, Maps> = { readonly forEach?: Name extends Maps ? Name : Maps };
 
-interface Timer<Self, Seen, C, Key extends unknown[], Maps = unknown>
-  extends Choosing<C, (me: Self, ...inputs: [...Key, chosen: Values<NoInfer<C>>]) => Done> {
+/** A member of `timers`. */
+export interface Timer<Node, Seen, C, Key extends unknown[]>
+  extends Choosing<C, Handler<Node, [...Key, chosen: Values<NoInfer<C>>], NoPromise>> {
+  /** `false` leaves the timer out: `when: constants.retries`. */
+  readonly when?: boolean;
   /** The name of a map among the node's fields. Each of its keys then has a timer of its own. */
-  readonly forEach?: Maps;
+  readonly forEach?: unknown;
   /** The period of a retry, a heartbeat or a job. The check lets it fire at any time, and as often as it likes. */
   readonly every?: DelayMs;
   /** How long the node waits before it gives up. The check lets it fire too soon, but for a goal not forever. */
   readonly after?: DelayMs;
   /** The timer runs while this is true, also after a restart. */
-  readonly guard?: (me: Seen, ...key: Key) => boolean;
+  readonly guard?: Handler<Seen, Key, boolean>;
 }
 
-type Reply<R> = unknown extends R ? Done : Values<R>;
+type Reply<R> = unknown extends R ? NoPromise : Verbatim<Values<R>>;
 
-interface Request<Self, Seen, A, R> {
+/** A member of `requests`. */
+export interface Request<Node, Seen, A, R> {
+  /** `false` leaves the request out: `when: constants.canCancel`. */
+  readonly when?: boolean;
   /** The types of the client's arguments. The checker tries every combination. */
   readonly args?: A;
   /** The types of the fields that `effect` returns. */
   readonly reply?: unknown;
   /** If this is false, the client is refused. */
-  readonly guard?: (me: Seen, args: Values<NoInfer<A>>) => boolean;
+  readonly guard?: Handler<Seen, [args: Values<NoInfer<A>>], boolean>;
   /** Runs atomically, and returns the reply. */
-  readonly effect: (me: Self, args: Values<NoInfer<A>>) => Reply<NoInfer<R>>;
+  readonly effect: Handler<Node, [args: Storables<Values<NoInfer<A>>>], Reply<R>>;
   /** Holds the reply back until this is true. `call` has the arguments and the reply. */
-  readonly until?: (me: Seen, call: Flat<Values<NoInfer<A>> & Values<NoInfer<R>>>) => boolean;
+  readonly until?: Handler<Seen, [call: Flat<Values<NoInfer<A>> & Values<NoInfer<R>>>], boolean>;
   /** The check requires that `until` comes true in the end, unless you set this. */
   readonly mayNeverReply?: boolean;
 }
 
 /** The first half requires a handler for each message, and rejects any other. The second infers what each handler chooses. */
-type Handlers<M, W, Self, C> = NoInfer<{
+type Handlers<M, W, Node, C> = NoInfer<{
   readonly [T in TypesAt<M, "to", W>]:
-    | ((me: Self, m: Received<M, T, W>) => Done)
-    | Choosing<unknown, (me: Self, m: Received<M, T, W>, chosen: Values<Lookup<C, T>>) => Done>;
-}> & { readonly [T in keyof C]: Chooses<C[T], T extends TypesAt<M, "to", W> ? unknown : never> };
-type Chooses<C, Allowed> = { readonly choose?: C; readonly length?: Allowed; readonly effect?: Allowed };
+    | Handler<Node, [m: Received<M, T, W>], NoPromise>
+    | Choosing<unknown, Handler<Node, [m: Received<M, T, W>, chosen: Values<Lookup<C, T>>], NoPromise>>;
+}> & {
+  readonly [T in keyof C]: T extends TypesAt<M, "to", W> ? Chooses<C[T]> : ThisNodeReceivesOnly<TypesAt<M, "to", W> & string>;
+};
+/** A function has a `length`, and so fits too. */
+type Chooses<C> = { readonly choose?: C; readonly length?: unknown; readonly effect?: unknown };
+
+/** The type of a handler whose name is wrong. The compiler's error shows it. */
+export interface ThisNodeReceivesOnly<Names> {
+  readonly names?: Names;
+}
 
 /** The state and the handlers of one kind of node. */
 export interface NodeDefinition<M, W, D, V, C, TN extends string, T, E, RN extends string, A, R> {
@@ -135,34 +142,37 @@ export interface NodeDefinition<M, W, D, V, C, TN extends string, T, E, RN exten
   /** A field starts with the first value of its type, such as 0, `null`, `false` or empty, unless it is listed here. */
   readonly init?: NoInfer<Partial<Initial<D & V>>>;
   /** Runs at the first start, and after each restart. */
-  readonly start?: NoInfer<(me: Me<D & V, M, W, Resets<D & V, TN, E>>) => Done>;
+  readonly start?: Handler<NoInfer<Self<D & V, M, W, TN, E>>, [], NoPromise> | undefined;
   /** A handler for each type of message that this node receives. */
-  readonly on?: Handlers<M, W, NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>, C>;
+  readonly on?: Handlers<M, W, NoInfer<Self<D & V, M, W, TN, E>>, C>;
   /** What the node does by itself. */
-  readonly timers?: { readonly [K in TN]: unknown } & { readonly [K in keyof E]: { readonly forEach?: E[K] } } & {
-    readonly [K in keyof T]: Timer<
-      NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>,
-      NoInfer<ReadOnlyMe<W, D & V>>,
-      T[K],
-      RowKey<D & V, Lookup<E, K>>,
-      NoInfer<MapNames<D & V>>
-    >;
-  };
+  readonly timers?:
+    | ({ readonly [K in TN]?: unknown } & { readonly [K in keyof E]: ForEach<E[K], NoInfer<MapNames<D & V>>> } & {
+        readonly [K in keyof T]: Timer<
+          NoInfer<Self<D & V, M, W, TN, E>>,
+          NoInfer<ReadOnlySelf<W, D & V>>,
+          T[K],
+          RowKey<D & V, Lookup<E, K>>
+        >;
+      })
+    | undefined;
   /** What clients can ask of the node. A request may come at any time, or never. */
-  readonly requests?: { readonly [K in RN]: unknown } & { readonly [K in keyof R]: { readonly reply?: R[K] } } & {
-    readonly [K in keyof A]: Request<
-      NoInfer<Me<D & V, M, W, Resets<D & V, TN, E>>>,
-      NoInfer<ReadOnlyMe<W, D & V>>,
-      A[K],
-      Lookup<R, K>
-    >;
-  };
+  readonly requests?:
+    | ({ readonly [K in RN]?: unknown } & { readonly [K in keyof R]: { readonly reply?: R[K] } } & {
+        readonly [K in keyof A]: Request<
+          NoInfer<Self<D & V, M, W, TN, E>>,
+          NoInfer<ReadOnlySelf<W, D & V>>,
+          A[K],
+          Lookup<R, K>
+        >;
+      })
+    | undefined;
   /** For each old `version`, a function from its durable fields as JSON to those of the next version. */
   readonly migrate?: { readonly [version: number]: (old: any) => object };
 }
 
 /** What the later calls need to know of one kind of node. */
-interface KindTypes {
+export interface KindTypes {
   readonly who: unknown;
   readonly fields: unknown;
   /** For each action: its parameters, and the types of its guard and effect. */
@@ -171,6 +181,8 @@ interface KindTypes {
 }
 type Kinds = Record<string, KindTypes>;
 type SelfParam<W> = W extends string ? unknown : { self: ValueOf<W> };
+type KeyParam<Key> = Key extends [infer K] ? { key: K } : unknown;
+type Callbacks<H extends { guard?: unknown; effect: unknown }> = Partial<Pick<H, "guard" | "effect">>;
 
 type InferredKind<M, W, F, C, TN extends string, T, E, RN extends string, A, R> = {
   who: W;
@@ -179,43 +191,61 @@ type InferredKind<M, W, F, C, TN extends string, T, E, RN extends string, A, R> 
     [K in TypesAt<M, "to", W> & string as `on${K}`]: {
       params: { m: Message<M, K, W> } & Values<Lookup<C, K>>;
       body: {
-        readonly effect: (me: Me<F, M, W, Resets<F, TN, E>>, m: Received<M, K, W>, chosen: Values<Lookup<C, K>>) => Done;
+        readonly effect: Handler<Self<F, M, W, TN, E>, [m: Received<M, K, W>, chosen: Values<Lookup<C, K>>], NoPromise>;
       };
     };
   } & {
     [K in TN]: {
-      params: SelfParam<W> & Values<Lookup<T, K>>;
-      body: Partial<
-        Pick<Timer<Me<F, M, W, Resets<F, TN, E>>, ReadOnlyMe<W, F>, Lookup<T, K>, RowKey<F, Lookup<E, K>>>, "guard" | "effect">
-      >;
+      params: SelfParam<W> & KeyParam<RowKey<F, Lookup<E, K>>> & Values<Lookup<T, K>>;
+      body: Callbacks<Timer<Self<F, M, W, TN, E>, ReadOnlySelf<W, F>, Lookup<T, K>, RowKey<F, Lookup<E, K>>>>;
     };
   } & {
     [K in RN]: {
       params: SelfParam<W> & Values<Lookup<A, K>>;
-      body: Partial<
-        Pick<Request<Me<F, M, W, Resets<F, TN, E>>, ReadOnlyMe<W, F>, Lookup<A, K>, Lookup<R, K>>, "guard" | "effect">
-      >;
+      body: Callbacks<Request<Self<F, M, W, TN, E>, ReadOnlySelf<W, F>, Lookup<A, K>, Lookup<R, K>>>;
     };
   };
   requests: { [K in RN]: { args: Values<Lookup<A, K>>; reply: Values<Lookup<R, K>> } };
 };
 
+/** If two kinds of node have a timer or a request of one name, its actions are `clientResend` and `serverResend`. */
+type ActionName<N extends Kinds, K extends keyof N, Label> = Label extends {
+  [Other in Exclude<keyof N, K>]: keyof N[Other]["actions"];
+}[Exclude<keyof N, K>]
+  ? `${K & string}${Capitalize<Label & string>}`
+  : Label & string;
+
 type Merged<U> = (U extends unknown ? (one: U) => void : never) extends (all: infer I) => void ? I : never;
-type ActionsOf<N extends Kinds> = Merged<N[keyof N]["actions"]>;
+type ActionsOf<N extends Kinds> = Merged<
+  { [K in keyof N]: { [Label in keyof N[K]["actions"] as ActionName<N, K, Label>]: N[K]["actions"][Label] } }[keyof N]
+>;
 type ParamsOf<N extends Kinds> = { [K in keyof ActionsOf<N>]: Lookup<ActionsOf<N>[K], "params"> } & {
   [K in keyof N & string as `${K}Restarts`]: SelfParam<N[K]["who"]>;
-} & { lose: unknown; duplicate: unknown };
+} & { [K in keyof N & string as N[K]["who"] extends string ? never : `${K}Stops`]: unknown } & {
+  lose: unknown;
+  duplicate: unknown;
+};
 type BodiesOf<N extends Kinds> = { [K in keyof ActionsOf<N>]: Lookup<ActionsOf<N>[K], "body"> };
-type RequestNames<N extends Kinds> = { [K in keyof N]: keyof N[K]["requests"] }[keyof N];
 type AnyWho<N extends Kinds> = N[keyof N]["who"];
+
+/** For each request, by the name of its action: an entry of its history. */
+type RepliesOf<N extends Kinds> = Merged<
+  {
+    [K in keyof N]: {
+      [Label in keyof N[K]["requests"] as ActionName<N, K, Label>]: Flat<
+        { readonly node: ValueOf<N[K]["who"]> } & N[K]["requests"][Label]["args"] & N[K]["requests"][Label]["reply"]
+      >;
+    };
+  }[keyof N]
+>;
+type RequestNames<N extends Kinds> = keyof RepliesOf<N> & string;
 
 type Frame<F> = RecordOf<F, GuardState<F>>;
 type FrameMap<K, T> = T extends Type<infer R, infer W, infer I, infer V, any> ? MapOf<K, R, W, I, V, T> : never;
-type Answered<N extends Kinds, Name> = {
-  [K in keyof N]: Name extends keyof N[K]["requests"]
-    ? Flat<{ readonly node: ValueOf<N[K]["who"]> } & N[K]["requests"][Name]["args"] & N[K]["requests"][Name]["reply"]>
-    : never;
-}[keyof N];
+
+/** Everything that was sent under one name. An entry that was sent twice counts twice. */
+export interface History<V> extends Omit<SetQueries<V>, "has"> {}
+type HistoryType<V> = Type<History<V>, History<V>, Iterable<V>>;
 
 /** The variables that properties read: one for each kind of node, the network, and the history. */
 type StateOf<M, N extends Kinds, H extends PropertyKey> = Flat<
@@ -225,7 +255,10 @@ type StateOf<M, N extends Kinds, H extends PropertyKey> = Flat<
       : FrameMap<ValueOf<N[K]["who"]>, Frame<Flat<N[K]["fields"] & { up: Domain<boolean> }>>>;
   } & {
     network: Network<Message<M, keyof M, AnyWho<N>>, InFlightMessages<Message<M, keyof M, AnyWho<N>>>>;
-    history: RecordOf<{ [K in H]: SetOf<K extends keyof M ? Message<M, K, AnyWho<N>> : Answered<N, K>> }, Hidden>;
+    history: RecordOf<
+      { [K in H]: HistoryType<K extends keyof M ? Message<M, K, AnyWho<N>> : Lookup<RepliesOf<N>, K>> },
+      Hidden
+    >;
   }
 >;
 type AsFields<S> = S extends Fields ? S : never;
@@ -258,7 +291,7 @@ export interface Claims<
 > extends Pick<Definition<S, A, never, I, T, W, F, L>, PropertyMembers | "fairness" | "finitelyOften" | "derived" | "hidden"> {
   /** By default messages are lost, duplicated and reordered, and nodes restart. */
   readonly faults?: Faults<KindName>;
-  /** The requests and messages to remember. `s.history.NAME` is the set of all replies or messages that have been sent. */
+  /** The requests and messages to remember. `s.history.NAME` has all such replies or messages that have been sent. */
   readonly history?: readonly H[];
 }
 
@@ -291,8 +324,10 @@ export interface System<M, N extends Kinds> {
     const F extends string = never,
     const L extends string = never,
   >(
-    claims: Claims<AsFields<StateOf<M, N, NoInfer<H>>>, ParamsOf<N>, keyof N, H, I, T, W, F, L>,
-  ): Spec<AsFields<StateOf<M, N, H>>, ParamsOf<N>, I | T | W | F | L> & MutableSteps<BodiesOf<N>> & Runnable<N>;
+    claims?: Claims<AsFields<StateOf<M, N, NoInfer<H>>>, ParamsOf<N>, keyof N, H, I, T, W, F, L>,
+  ): Spec<AsFields<StateOf<M, N, H>>, ParamsOf<N>, I | T | W | F | L | `${RequestNames<N>}Replies`> &
+    MutableSteps<BodiesOf<N>> &
+    Runnable<N>;
 }
 
 /** A spec that `system` has made. */

@@ -10,7 +10,7 @@ import { rejectUnknownMembers } from "../unknown-members.ts";
 import { compileSystem } from "./compile/compile-system.ts";
 import { type NodeKind, SYSTEM, type SystemDefinition, type Untyped } from "./definition.ts";
 import { addRecompiler, type Recompile } from "./recompile.ts";
-import type { MessageTypes, System } from "./system-types.ts";
+import type { MessageTypes, RequireNamedNodes, System } from "./system-types.ts";
 import { buildFaults } from "./validate/faults.ts";
 import { requireObject } from "./validate/members.ts";
 import { buildMessageTypes } from "./validate/messages.ts";
@@ -35,7 +35,7 @@ export const system = <const M extends MessageTypes = Record<never, never>>(decl
   /** The version of its messages and durable fields (default: 1). Nodes of different versions refuse to connect. */
   readonly version?: number;
   /** The fields of each message. If there are several kinds of node, `from` and `to` say who sends it to whom. */
-  readonly messages?: M;
+  readonly messages?: M & NoInfer<RequireNamedNodes<M>>;
 }): System<M, Record<never, never>> => createSystem(readHeader(declared), []);
 
 const createSystem = (declared: Untyped, kinds: readonly NodeKind[]): Untyped => ({

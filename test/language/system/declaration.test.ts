@@ -1,9 +1,11 @@
 // A system may run without a type check, so each mistake in its declaration needs an error of its own.
 import { expect, test } from "vitest";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import * as language from "../../../specs/language/index.ts";
-import { requireSystem, type Untyped } from "../../../specs/language/system/definition.ts";
+import type { Untyped } from "../../../specs/language/system/definition.ts";
 
-const { boolean, counter, ghost, ids, mapOf, opaque, optional, record, system }: Untyped = language;
+const { boolean, counter, ghost, ids, instance, mapOf, opaque, optional, record, system }: Untyped =
+  language;
 
 const [Client, Token] = [ids("client", 2), opaque("token", 2)];
 const effect = () => {};
@@ -248,7 +250,12 @@ test.for<[mistake: string, declare: () => unknown, error: string]>([
   expect(declare).toThrow(error);
 });
 
-test("a timer that is undefined is left out", () => {
-  const [kind] = requireSystem(declareNode({ timers: { resend: undefined } })()).kinds;
-  expect(kind.timers).toEqual({});
+test("when: false leaves out a timer or a request, which other code may still name", () => {
+  const node = {
+    start: (me: Untyped) => me.resetTimer("idle"),
+    timers: { idle: { when: false, after: 1, effect }, tick: { when: true, every: 1, effect } },
+    requests: { put: { when: false, effect } },
+  };
+  const model = buildModel(instance(declareNode(node, { history: ["put"] }), {}));
+  expect(model.actions.map(({ name }) => name)).toEqual(["tick", "aRestarts"]);
 });

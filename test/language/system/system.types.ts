@@ -1,32 +1,145 @@
-// Compile-time tests of what `system` infers.
-import { boolean, counter, type Me, opaque, partialMapOf, system } from "../../../specs/language/index.ts";
+// Compile-time tests of what `system` infers, on the forms that first drafts take.
+import {
+  boolean,
+  counter,
+  eventually,
+  ids,
+  instance,
+  listOf,
+  type Me,
+  mapOf,
+  mutant,
+  oneOf,
+  opaque,
+  optional,
+  partialMapOf,
+  record,
+  setOf,
+  system,
+  variants,
+} from "../../../specs/language/index.ts";
+import type { Calls } from "../../../specs/language/system/system-types.ts";
+import { expectType } from "../type-assertions.ts";
 
-const Order = opaque("order", 2);
-const fields = { orders: partialMapOf(Order, boolean), count: counter(2) };
+const [Client, Order, Count] = [ids("client", 2), opaque("order", 2), counter(2)];
+const Post = opaque<{ title: string }>("post", 2);
+const Row = record({ status: oneOf("open", "paid"), tries: Count, notes: listOf(Count, { atMost: 2 }), seen: setOf(Client) });
+const fields = {
+  orders: partialMapOf(Order, Row),
+  rooms: partialMapOf(Order, listOf(Post, { atMost: 2 })),
+  inbox: mapOf(Client, listOf(Count, { atMost: 2 })),
+  rows: listOf(Row, { atMost: 2 }),
+  current: optional(Row),
+  log: listOf(Count, { atMost: 2 }),
+  voters: setOf(Client),
+  phase: oneOf("idle", "busy"),
+  last: optional(variants({ Put: { order: Order }, Stop: {} })),
+  count: Count,
+};
+const messages = {
+  Sync: { from: "shop", to: Client, log: fields.log, row: Row },
+  Ping: { from: Client, to: "shop" },
+} as const;
+
 const bump = (me: Me<typeof fields>): void => void me.count++;
+const sync = (me: Me<typeof fields, typeof messages, "shop">): void => {
+  me.resetTimer("idle");
+  if (me.current !== null) me.broadcast({ type: "Sync", log: me.log, row: me.current });
+};
 
-export const shop = system({ name: "shop", messages: {} }).node("shop", {
-  durable: fields,
-  timers: {
-    expire: {
-      forEach: "orders",
-      after: 10,
-      choose: { ok: boolean },
-      guard: (me, key) => me.orders.has(key),
-      effect(me, key, { ok }) {
-        me.orders.set(key, ok);
-        me.resetTimer("expire", key);
+export const shop = ({ retries }: { retries: boolean }) =>
+  system({ name: "shop", messages })
+    .node("shop", {
+      durable: fields,
+      init: { phase: "busy", count: 1 },
+      on: { Ping: (me) => (me.phase = "idle") },
+      requests: {
+        edit: {
+          args: { order: Order, post: Post, log: fields.log },
+          effect(me, { order, post, log }) {
+            me.rooms[order] ??= [];
+            me.rooms[order]!.push(post);
+            me.rooms.get(order)?.push(post);
+            me.orders.set(order, { status: "open", tries: 0, notes: [], seen: new Set() });
+            const row = me.orders.get(order)!;
+            row.status = "paid";
+            row.notes.push(row.tries++);
+            for (const c of Client) row.seen.add(c);
+            for (const c of Client) me.inbox[c].push(1);
+            for (const one of me.rows) one.tries++;
+            for (const [, one] of me.orders) one.tries++;
+            me.rows.push(row);
+            me.current = row;
+            me.current.tries++;
+            me.last = { type: "Put", order };
+            me.log = log;
+            bump(me);
+            sync(me);
+          },
+        },
+        put: { args: { order: Order, post: Post }, effect: (me, { order, post }) => me.rooms.set(order, [post]) },
+        read: {
+          args: { order: Order },
+          reply: { status: oneOf("found", "missing"), posts: listOf(Post, { atMost: 2 }), voters: fields.voters },
+          effect(me, { order }) {
+            if (!me.rooms.has(order)) return { status: "missing", posts: [], voters: me.voters };
+            return { status: "found", posts: me.rooms.get(order)!, voters: new Set(me.voters) };
+          },
+          until: (me, { order, status }) => status === "found" || me.orders.has(order),
+        },
       },
-    },
-    idle: {
-      after: 10,
-      choose: { ok: boolean },
-      effect(me, { ok }) {
-        if (ok) bump(me);
-        me.resetTimer("idle");
-        // @ts-expect-error: a timer with forEach needs its key.
-        me.resetTimer("expire");
+      timers: {
+        expire: {
+          forEach: "orders",
+          after: 10,
+          choose: { ok: boolean },
+          guard: (me, key) => me.orders.has(key),
+          effect(me, key, { ok }) {
+            if (expectType<boolean>()(ok)) me.resetTimer("expire", key);
+          },
+        },
+        idle: { after: 10, choose: { ok: boolean }, effect: (me, { ok }) => void (ok && me.resetTimer("idle")) },
+        resend: { when: retries, every: 10, effect: (me) => sync(me) },
       },
-    },
-  },
+    })
+    .node(Client, {
+      volatile: { log: fields.log, row: optional(Row) },
+      timers: { resend: { every: 10, effect: (me) => me.send("shop", { type: "Ping" }) } },
+      requests: retries ? { put: { effect: (me) => me.log.push(1) } } : undefined,
+      on: {
+        Sync(me, m) {
+          me.log = m.log;
+          me.row = m.row;
+        },
+      },
+    })
+    .spec({
+      faults: { stayDown: { client: 1 } },
+      history: ["read", "shopPut", "Ping"],
+      invariants: {
+        counted: (s) => s.history.read.count(({ status }) => status === "found") <= s.history.Ping.size,
+        listed: (s) => [...s.history.shopPut].every(({ order }) => s.shop.rooms.has(order)),
+      },
+      steps: {
+        rises: (before, after, step) => step.name !== "expire" || before.shop.orders.has(step.args.key) || after.shop.count > 0,
+      },
+      liveness: { idle: eventually((s) => s.shop.phase === "idle") },
+      finitelyOften: ["clientStops"],
+    });
+
+export const silent = mutant(instance(shop, { retries: true }), "a client never pings", {
+  actions: { clientResend: { effect: (me) => void me.log.pop() } },
+  breaks: "readReplies",
 });
+
+export const tally = system({ name: "tally" })
+  .node("tally", {
+    durable: { posts: setOf(Post) },
+    requests: { add: { args: { post: Post, order: Order }, effect: (me, { post }) => me.posts.add(post) } },
+  })
+  .spec();
+
+declare const calls: Calls<NonNullable<typeof tally.kinds>>;
+void calls.add({ post: { title: "a" }, order: "b" });
+// @ts-expect-error a client gives the JSON that the opaque type names
+void calls.add({ post: "a", order: "b" });

@@ -51,7 +51,7 @@ export const buildHistory = (system: SystemDefinition, types: ModelTypes, listed
       { type: oneOf(name), ...getMessageFields(message, types) },
     ]),
     ...system.kinds.flatMap((kind) =>
-      Object.entries(kind.requests).map(([label, { args, reply }]): [string, Named] => [
+      Object.entries({ ...kind.requests, ...kind.omitted.requests }).map(([label, { args, reply }]): [string, Named] => [
         nameAction(system, kind, label),
         { node: types.getIdType(kind), ...types.translateAll({ ...args, ...reply }) },
       ]),

@@ -47,7 +47,11 @@ export const describeActor = (kind: NodeKind, params: Named = {}): Untyped => ({
 
 /** If two kinds of node have a timer or a request of one name, its actions are `clientResend` and `serverResend`. */
 export const nameAction = ({ kinds }: SystemDefinition, kind: NodeKind, label: string): string => {
-  const isShared = kinds.some((other) => other !== kind && (label in other.timers || label in other.requests));
+  const isShared = kinds.some(
+    (other) =>
+      other !== kind &&
+      [other, other.omitted].some((own) => Object.hasOwn(own.timers, label) || Object.hasOwn(own.requests, label)),
+  );
   return isShared ? `${kind.name}${label[0].toUpperCase()}${label.slice(1)}` : label;
 };
 

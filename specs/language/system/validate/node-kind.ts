@@ -33,6 +33,7 @@ export const buildKind = (systemName: string, version: number, who: Untyped, nod
   const location = `${systemName}.${name}`;
   rejectUnknownMembers(location, requireObject(location, node, "{ durable: { … }, on: { … } }"), NODE_MEMBERS);
   const { durable = {}, volatile = {}, init = {}, start, migrate = {} } = node;
+  const [timers, requests] = [readSection(location, node, "timers"), readSection(location, node, "requests")];
   const kind: NodeKind = {
     name,
     ids: typeof who === "string" ? undefined : who,
@@ -43,25 +44,28 @@ export const buildKind = (systemName: string, version: number, who: Untyped, nod
     on: mapValues(readSection(location, node, "on"), (handler) =>
       typeof handler === "function" ? { effect: handler } : handler,
     ),
-    timers: readSection(location, node, "timers"),
-    requests: readSection(location, node, "requests"),
+    timers: selectByWhen(timers, true),
+    requests: selectByWhen(requests, true),
+    omitted: { timers: selectByWhen(timers, false), requests: selectByWhen(requests, false) },
     migrate,
   };
   validateFields(location, kind);
   validateFunction(`${location}.start`, start, "start(me) { … }");
   for (const [type, handler] of Object.entries(kind.on)) validateDelivery(`${location}.on.${type}`, handler);
-  for (const [label, timer] of Object.entries(kind.timers)) validateTimer(`${location}.timers.${label}`, timer, kind);
-  for (const [label, request] of Object.entries(kind.requests)) validateRequest(`${location}.requests.${label}`, request);
+  for (const [label, timer] of Object.entries(timers)) validateTimer(`${location}.timers.${label}`, timer, kind);
+  for (const [label, request] of Object.entries(requests)) validateRequest(`${location}.requests.${label}`, request);
   validateMigrations(`${location}.migrate`, migrate, version);
   return kind;
 };
 
-/** A member that is undefined is left out, as in `resend: retries ? { … } : undefined`. */
 const readSection = (location: string, node: Untyped, section: string): Named => {
   const members = requireObject(`${location}.${section}`, node[section] ?? {}, "{ name: { effect(me) { … } } }");
   for (const name of Object.keys(members)) validateName(`${location}.${section}`, name);
-  return Object.fromEntries(Object.entries(members).filter(([, member]) => member !== undefined));
+  return members;
 };
+
+const selectByWhen = (handlers: Named, isKept: boolean): Named =>
+  Object.fromEntries(Object.entries(handlers).filter(([, handler]) => (handler?.when !== false) === isKept));
 
 const validateFields = (location: string, kind: NodeKind): void => {
   const { durable, volatile, init } = kind;
@@ -76,6 +80,8 @@ const validateHandler = (location: string, handler: Untyped, members: readonly s
   if (typeof handler === "object") rejectUnknownMembers(location, handler, members);
   if (typeof handler?.effect !== "function")
     throw new SpecError(`${location}: expected an object with an effect: { effect(me) { … } }.`);
+  if ("when" in handler && typeof handler.when !== "boolean")
+    throw new SpecError(`${location}.when: expected a constant that is true or false. For a condition on me, write guard.`);
   validateFunction(`${location}.guard`, handler.guard, "(me) => me.ready");
 };
 
@@ -111,7 +117,7 @@ const isDelay = (delayMs: unknown): boolean => {
 };
 
 const validateTimer = (location: string, timer: Untyped, kind: NodeKind): void => {
-  validateHandler(location, timer, ["forEach", "every", "after", "guard", "choose", "effect"]);
+  validateHandler(location, timer, ["when", "forEach", "every", "after", "guard", "choose", "effect"]);
   const { forEach, every, after, choose } = timer;
   validateChoices(`${location}.choose`, choose, forEach === undefined ? {} : { key: "the key of the timer's row" });
   if ((every === undefined) === (after === undefined))
@@ -128,7 +134,7 @@ const validateTimer = (location: string, timer: Untyped, kind: NodeKind): void =
 };
 
 const validateRequest = (location: string, request: Untyped): void => {
-  validateHandler(location, request, ["args", "reply", "guard", "effect", "until", "mayNeverReply"]);
+  validateHandler(location, request, ["when", "args", "reply", "guard", "effect", "until", "mayNeverReply"]);
   const { args = {}, reply = {}, until, mayNeverReply } = request;
   for (const [member, types] of Object.entries<Untyped>({ args, reply }))
     if (typeof types?.kind === "string")
