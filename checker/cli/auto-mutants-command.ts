@@ -13,6 +13,7 @@ import {
   runMutant,
 } from "../mutation/run-mutants.ts";
 import { formatAutoMutant, formatAutoSummary } from "../report/mutant-text.ts";
+import { rewordLines } from "../report/system-wording.ts";
 import { joinReport } from "../report/text-layout.ts";
 import { toSearchOptions } from "./check-flags.ts";
 import { chooseColors } from "./choose-colors.ts";
@@ -176,6 +177,6 @@ const mutateSpec = async (
     leftOut: plan.leftOut,
     simulated: plan.simulated.map(({ instance }) => instance.target),
   };
-  printEntry(summary, formatAutoSummary(summary));
+  printEntry(summary, rewordLines(formatAutoSummary(summary), plan.baselines[0]?.instance.spec));
   return summary;
 };

@@ -224,10 +224,15 @@ or primary-backup.
 Examples:
   quorate init
   quorate init protocols
+  quorate init --system
   quorate init --from outbox
   quorate init --from raft --implementation
   quorate init --app src/server.ts`,
   options: {
+    system: {
+      flags: "--system",
+      description: "start with nodes that send each other messages, and not with a lock",
+    },
     app: {
       flags: "--app <file>",
       description: "write only a scenario that looks for races in the server that this file starts",

@@ -18,7 +18,13 @@ import {
   listImplementationSteps,
   listRemainingSteps,
 } from "./init/remaining-steps.ts";
-import { type Files, generateCopy, generateExample, generateTsconfig } from "./init/templates.ts";
+import {
+  type Files,
+  generateCopy,
+  generateExample,
+  generateSystemExample,
+  generateTsconfig,
+} from "./init/templates.ts";
 import { generateWorkflow, getWorkflowPath } from "./init/workflow.ts";
 import { getManualPath } from "./manual.ts";
 import { toPortablePath } from "./paths.ts";
@@ -27,6 +33,7 @@ export interface InitFlags extends CommonFlags {
   readonly from?: string;
   readonly implementation?: true;
   readonly app?: string;
+  readonly system?: true;
 }
 
 const writeNewFiles = (cwd: string, files: Files): void => {
@@ -72,7 +79,7 @@ const copyImplementation = (
 
 export const initCommand = async (
   args: readonly string[],
-  { from, implementation, app }: InitFlags,
+  { from, implementation, app, system }: InitFlags,
 ): Promise<number> => {
   const [given = implementation ? "protocols" : "specs"] = args;
   const cwd = process.cwd();
@@ -89,6 +96,10 @@ export const initCommand = async (
   const { run } = setup.manager;
   if (app !== undefined && from !== undefined)
     throw new SpecError("init: use either --app or --from.");
+  if (system && (app !== undefined || from !== undefined || implementation))
+    throw new SpecError(
+      "init: --system writes an example of its own, so leave out --app, --from and --implementation.",
+    );
   if (implementation) {
     copyImplementation(cwd, folder, findCoreProtocol(from), setup);
     return 0;
@@ -100,8 +111,9 @@ export const initCommand = async (
     printNextStep(`fill in its three numbered places, and run ${run} quorate check ./${file}`);
     return 0;
   }
+  const generateStarter = system ? generateSystemExample : generateExample;
   writeNewFiles(cwd, {
-    ...(from === undefined ? generateExample(folder, setup) : generateCopy(folder, from, setup)),
+    ...(from === undefined ? generateStarter(folder, setup) : generateCopy(folder, from, setup)),
     [`${folder}/tsconfig.json`]: generateTsconfig(folder, setup),
     [getWorkflowPath(setup)]: generateWorkflow(folder, setup),
     ...generateBuildSettings(setup),

@@ -12,6 +12,7 @@ import {
   measureColumns,
 } from "../report/mutant-text.ts";
 import { formatProgress } from "../report/progress-text.ts";
+import { rewordLines } from "../report/system-wording.ts";
 import { joinReport } from "../report/text-layout.ts";
 import type { Result } from "../result.ts";
 import { toSearchOptions } from "./check-flags.ts";
@@ -72,9 +73,8 @@ export const mutantsCommand = async (
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();
-    print(
-      `${flags.json ? JSON.stringify(result) : joinReport(formatMutantResult(result, columns, colors))}\n`,
-    );
+    const lines = rewordLines(formatMutantResult(result, columns, colors), mutant.spec);
+    print(`${flags.json ? JSON.stringify(result) : joinReport(lines)}\n`);
     statuses.push(getMutantStatus(result));
     if (statuses.at(-1) === "error") typeErrors.printForInstance(mutant);
   });

@@ -4,9 +4,11 @@
 // 3. Search for a proof.
 // 4. If there is one, test its theorem with random runs of other sizes. If there is none, look for
 //    a real violation, or else explain what failed.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { getSpecFunction } from "../../specs/language/instance.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { addVersionAdvice } from "../platform/optional-packages.ts";
 import {
   realClock,
@@ -41,6 +43,9 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 const NOTHING_VARIES = `nothing varies, so a proof would say no more than a check.
 Make a size a constant: give the spec function the argument { nodes }, write ids("node", nodes) in it, and declare instance(mySpec, { nodes: 3 }).`;
+
+const SYSTEM_IS_NOT_PROVED =
+  "a system cannot be proved for every size. Use quorate check for small sizes, and quorate simulate for larger ones. For a proof, write the design with spec.";
 
 const MUTANT_IS_FIXED =
   "a mutant has only the size of its base. Make the change in the spec function, under a constant.";
@@ -240,6 +245,7 @@ const runAlone = async (
   let run: ProofRun | undefined;
   let conclusion: Conclusion;
   try {
+    if (findSystem(instance?.spec) !== undefined) throw new SpecError(SYSTEM_IS_NOT_PROVED);
     run = new ProofRun(instance, resolveSettings(instance, options));
     conclusion = await run.run();
   } catch (error) {

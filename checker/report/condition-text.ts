@@ -6,6 +6,9 @@
 //
 // Assumptions reach the report as text, also from other threads and from JSON. One that no rule here
 // matches is printed as it is.
+
+import type { AnySpec } from "../../specs/language/index.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { joinNames } from "./text-layout.ts";
 
 /** What one clause adds to the sentence. A clause that adds nothing is only for `--verbose`. */
@@ -56,6 +59,7 @@ const RULES: readonly (readonly [RegExp, (names: string[]) => Condition])[] = [
     /^the real system has the same limit on (.*?)(?:\. |$)/,
     (names) => ({ phrase: `the real system limits ${joinNames(names)} too` }),
   ],
+  [/^each random choice comes up/, () => ({ phrase: "each random choice comes up" })],
   [/^timers are about equally fast/, () => ({ phrase: "timers are equally fast" })],
   [/^requests after the recovery are not checked/, () => ({ ends: "requests" })],
   [/^beyond .*, these timeouts happen only/, () => ({ ends: "early timeouts" })],
@@ -65,6 +69,9 @@ const RULES: readonly (readonly [RegExp, (names: string[]) => Condition])[] = [
     () => ({}),
   ],
 ];
+
+/** That nodes handle their messages and run their timers goes without saying. */
+const TRUE_OF_NODES = /^(steps without a role must happen|fair steps keep happening)/;
 
 /** Clauses are separated by semicolons outside parentheses. */
 const CLAUSE_END = /; (?![^(]*\))/;
@@ -83,8 +90,11 @@ const joinPhrases = (phrases: readonly string[]): string =>
     : `${phrases.slice(0, -1).join(", ")}, and ${phrases.at(-1)}`;
 
 /** Returns ever shorter wordings, or none if the pass rests on nothing. */
-export const describeConditions = (assumptions: readonly string[]): string[] => {
-  const conditions = assumptions.flatMap((line) => line.split(CLAUSE_END)).map(toCondition);
+export const describeConditions = (assumptions: readonly string[], spec?: AnySpec): string[] => {
+  const clauses = assumptions.flatMap((line) => line.split(CLAUSE_END));
+  const conditions = clauses
+    .filter((clause) => findSystem(spec) === undefined || !TRUE_OF_NODES.test(clause))
+    .map(toCondition);
   const collect = (get: (one: Condition) => string | readonly string[] | undefined): string[] => [
     ...new Set(conditions.flatMap((one) => get(one) ?? [])),
   ];

@@ -2,6 +2,7 @@
 // files is passed in as a function, so that the formatters stay pure.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { listExemptWitnesses } from "../model/definition/declared-options.ts";
 import { describeScenario } from "../model/definition/scenario.ts";
@@ -43,6 +44,8 @@ export interface ReportContext {
   /** For a loop that needs a full network, lists the edits that would leave fewer messages in it. */
   readonly listRemedies?: (trace: Trace) => readonly PileUpRemedy[] | undefined;
   readonly locateError?: ErrorLocator;
+  /** For a system, finds the `file:line` of the handler that an action runs. */
+  readonly locateHandler?: (action: string) => string | undefined;
   /** For a run that cannot finish, finds the `file:line` of the step at which the first process waits. */
   readonly locateWait?: (trace: Trace) => string | undefined;
   readonly findOriginal?: OriginalTextFinder;
@@ -93,10 +96,26 @@ export const createReportContext = (
     findDefinition: createDefinitionFinder(module, instance.spec, cwd),
     findOriginal: createOriginalTextFinder(module),
     locateError: createErrorLocator(instance, module, cwd),
+    ...(findSystem(instance.spec) && {
+      locateHandler: createHandlerLocator(instance, module, cwd),
+    }),
     locateWait: ({ why }) => {
       const action = why?.waiting?.at(0)?.actions.at(-1);
       return action && createDefinitionFinder(module, instance.spec, cwd, ["actions"])(action)?.at;
     },
+  };
+};
+
+const createHandlerLocator = (
+  { spec }: Instance<AnySpec>,
+  module: string | undefined,
+  cwd: string,
+): NonNullable<ReportContext["locateHandler"]> => {
+  const findAction = createDefinitionFinder(module, spec, cwd, ["actions"]);
+  const locations = new Map<string, string | undefined>();
+  return (action) => {
+    if (!locations.has(action)) locations.set(action, findAction(action)?.at);
+    return locations.get(action);
   };
 };
 

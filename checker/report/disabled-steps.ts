@@ -1,11 +1,15 @@
 // Words the disabled steps for the explorer, in the terminal and on its page.
+
 import { AT, getProcessAction, INTERNAL, SELF } from "../../specs/language/process-metadata.ts";
+import { findSystemStep } from "../../specs/language/system/steps.ts";
 import { argumentsToJson } from "../model/semantics/json.ts";
 import type { DisabledStep } from "../search/enabled-steps.ts";
 import { decodeEscapes, type OriginalTextFinder } from "../source/original-text.ts";
 import { explainCondition } from "../trace/explain/failed-guard.ts";
 import type { Walker } from "../trace/walker.ts";
 import { formatReads } from "./read-text.ts";
+import { nameStep } from "./system-names.ts";
+import { describeAddedCondition, nameSystemStep } from "./system-step-text.ts";
 import { formatAction } from "./value-text.ts";
 
 export interface DisabledStepText {
@@ -25,7 +29,10 @@ export const describeDisabledSteps = (
   walker: Walker,
   findOriginal: OriginalTextFinder | undefined,
 ): DisabledStepText[] => {
-  const { refused } = walker.choices();
+  const { spec } = walker.model;
+  const refused = walker
+    .choices()
+    .refused.filter(({ action }) => findSystemStep(spec, action.name)?.type !== "generated");
   const sources = new Map<string | undefined, string>();
   for (const { text } of refused)
     if (text !== undefined && !sources.has(text))
@@ -37,15 +44,18 @@ export const describeDisabledSteps = (
     const shown = Object.entries(args ? argumentsToJson(action, args) : {}).filter(
       ([name]) => !isStep || condition !== AT || name === SELF,
     );
+    const call = { action: action.name, args: Object.fromEntries(shown) };
+    const handler = nameSystemStep(call, spec);
+    const name = nameStep(spec, action.name);
+    const added = handler && describeAddedCondition(condition, text ?? "");
+    const reasonOfNode = added ?? (args ? "its guard is false" : "no such message is in flight");
     return {
-      action: action.name,
-      call: args
-        ? formatAction(action.name, Object.fromEntries(shown), walker.model.spec)
-        : action.name,
-      reason,
-      condition,
-      text: sources.get(text),
-      reads: isStep && text !== undefined ? describeReads(walker, step) : [],
+      action: name,
+      call: args ? (handler ?? formatAction(call.action, call.args, spec)) : name,
+      reason: handler === undefined || (args && text === undefined) ? reason : reasonOfNode,
+      condition: handler === undefined ? condition : undefined,
+      text: added ? undefined : sources.get(text),
+      reads: isStep && !added && text !== undefined ? describeReads(walker, step) : [],
     };
   });
   return [...new Map(described.map((step) => [step.call, step])).values()];

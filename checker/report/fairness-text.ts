@@ -4,12 +4,15 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import { isGeneratedFairness, isPartEffect, SELF } from "../../specs/language/process-metadata.ts";
 import { getHelperCall } from "../../specs/language/property.ts";
 import { getActionRole } from "../../specs/language/role.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { EARLY, formatOutcome } from "../model/definition/fairness.ts";
 import { FAULT_WHEN_ADVICE, ROLE_CHOICES } from "../model/definition/roles.ts";
 import { describeSkippingCopies, type PileUpRemedy } from "../model/state/pile-up-text.ts";
 import type { FairnessSuggestion, IdleRetry, Json, ViolationExplanation } from "../result.ts";
 import type { Schema, Untyped } from "../runner/schema/schema.ts";
+import { nameStep } from "./system-names.ts";
+import { rewordForSystem } from "./system-wording.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
@@ -33,6 +36,7 @@ export const describeFairnessAdvice = (
 ): FairnessAdvice[] => {
   // Only an infinite run has this field.
   if (why.sufficient === undefined) return [];
+  if (spec !== undefined && findSystem(spec) !== undefined) return describeLoopOfSystem(why, spec);
   if (why.needsFullNetwork) return [...describeFullNetworks(why), ...describeHowToDecide(remedies)];
   if (why.outrunTimers) return [...describeFullNetworks(why), ...describeOutrunTimers(why)];
   const starvation = describeStarvation(why, spec);
@@ -48,6 +52,28 @@ export const describeFairnessAdvice = (
           why.exploredRunsOnly && UNFINISHED_SEARCH,
         ]);
   return [...describeFullNetworks(why), ...advice].filter((one) => one !== undefined);
+};
+
+/** The author of a system declares no fairness, so this only says what keeps the loop going. */
+const describeLoopOfSystem = (why: ViolationExplanation, spec: AnySpec): FairnessAdvice[] => {
+  const { needsFullNetwork, dropped = [], sufficient = [], together, finitelyOften } = why;
+  const racing = (finitelyOften ? (finitelyOften.fairness ?? []) : (together ?? sufficient))
+    .filter(({ fairness }) => fairness === "strong")
+    .map(({ action }) => nameStep(spec, action));
+  const remarks = [
+    (needsFullNetwork || dropped.length > 0) &&
+      createRemark(
+        "this loop drops messages, because the check keeps only a few in flight. A real network may deliver them. To cover any number, pass --engine merged",
+      ),
+    describeNeededFaults(why),
+    ...describeEnabledRequests(why),
+    ...(describeStarvation(why, spec) ?? [describeAwaitedSteps(why, spec)]),
+    racing.length > 0 &&
+      createRemark(
+        `other steps keep getting ahead of ${racing.join(" and ")}. If nothing ends that race, such as a queue, the bug is starvation`,
+      ),
+  ];
+  return remarks.flatMap((one) => (one ? createRemark(rewordForSystem(one.summary, spec)) : []));
 };
 
 /** Returns the source of a value of a choice. An id is a name in a trace, but a number in a spec. */
@@ -198,7 +224,7 @@ const describeAwaitedSteps = (
   const clock = hasAbsoluteClock(spec) ? forced.find(isGuardedClock) : undefined;
   const slack = clock ? `, or the guard of ${clock} lets them take that long` : "";
   return createRemark(
-    `the loop repeats ${forced.join(", ")}, which is not too soon: the other actions wait for it${slack}`,
+    `the loop repeats ${[...new Set(forced.map((name) => nameStep(spec, name)))].join(", ")}, which is not too soon: the other actions wait for it${slack}`,
   );
 };
 

@@ -5,6 +5,9 @@
 //   seed 0 diverges from lock/3 when b receives Release(d -> b, attempt=1)
 //     the code    sets server[b].granted to null
 //     the design  release(Release(d -> b, attempt=1)) changes nothing and sends nothing
+
+import type { AnySpec } from "../../specs/language/index.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { listAncestry } from "../conform/messages/candidate.ts";
 import type { MessageFollower, Mismatch } from "../conform/messages/message-follower.ts";
 import type { NodeStep } from "../conform/messages/node-step.ts";
@@ -21,6 +24,8 @@ import { createPlainContext } from "./conformance-text.ts";
 import { formatDifference } from "./divergence-text.ts";
 import { formatFailedGuard } from "./read-text.ts";
 import { formatState } from "./state-text.ts";
+import { nameSystemStep } from "./system-step-text.ts";
+import { rewordForSystem } from "./system-wording.ts";
 import { formatCount, formatList, indent, type Row } from "./text-layout.ts";
 import { formatAction, formatForeignValue, formatValue } from "./value-text.ts";
 
@@ -31,8 +36,16 @@ const MAX_STEPS_SINCE_CRASH = 50;
 
 type ListedStep = Pick<NodeStep, "cause" | "describe" | "received" | "sent">;
 
-export const formatMove = ({ action, args }: Move): string =>
-  formatAction(action.name, argumentsToJson(action, args));
+export const formatMove = ({ action, args }: Move, spec: AnySpec): string => {
+  const step = { action: action.name, args: argumentsToJson(action, args) };
+  return nameSystemStep(step, spec) ?? formatAction(step.action, step.args);
+};
+
+/** For example "the design's release(m)". The name of a handler has a possessive of its own. */
+export const formatDesignMove = (move: Move, spec: AnySpec): string =>
+  findSystem(spec)
+    ? `${formatMove(move, spec)} in the design`
+    : `the design's ${formatMove(move, spec)}`;
 
 export const formatSpecMessage = ({ network, value }: SpecMessage): string =>
   formatValue(toJson(network.messageSchema, value), network.schema);
@@ -57,12 +70,17 @@ const describeCode = ({ step, goal }: Mismatch): string => {
   return describeEffects(assignments, step.sent);
 };
 
-const describeMove = ({ goal }: Mismatch, from: PlainState, move: Move): string => {
-  if (move.error) return move.error.message;
+const describeMove = (
+  { model }: SpecMoves,
+  { goal }: Mismatch,
+  from: PlainState,
+  move: Move,
+): string => {
+  if (move.error) return rewordForSystem(move.error.message, model.spec);
   const assignments = goal
     .listTouched(from, move.state)
     .map((leaf) => `${leaf.part.path} to ${formatField(leaf, readActualValue(leaf, move.state))}`);
-  return `${formatMove(move)} ${describeEffects(assignments, move.sent)}`;
+  return `${formatMove(move, model.spec)} ${describeEffects(assignments, move.sent)}`;
 };
 
 /** Says what a move does, or which condition of its guard is false. */
@@ -76,7 +94,7 @@ const explainMove = (
   const { action, args } = move;
   const state = moves.fillNetworks(from);
   const condition = findFailedCondition(model, action, state, args);
-  if (!condition) return [describeMove(mismatch, from, move)];
+  if (!condition) return [describeMove(moves, mismatch, from, move)];
   const failed = {
     args: argumentsToJson(action, args),
     ...describeCondition(condition),
@@ -126,7 +144,7 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
   const path = closest?.moves ?? [];
   const taken = path.length > 1 && isStrayTimeout(step, path.at(-1)!) ? path.slice(0, -1) : path;
   const lines = taken.map((move, i) =>
-    describeMove(mismatch, taken[i - 1]?.state ?? from.state, move),
+    describeMove(moves, mismatch, taken[i - 1]?.state ?? from.state, move),
   );
   const state = taken.at(-1)?.state ?? from.state;
   if (taken.length === 0)
@@ -175,7 +193,8 @@ const describeDesign = (moves: SpecMoves, mismatch: Mismatch): string[] => {
     );
     return [`had ${formatList(kept)}, and has no crash that does this`];
   }
-  return [step.cause === "crash" ? "has no step for this crash" : "has no action that does this"];
+  if (step.cause === "crash") return ["has no step for this crash"];
+  return [`has no ${findSystem(moves.model.spec) ? "handler" : "action"} that does this`];
 };
 
 /** Returns the rows that set the code's step beside the design's. */
@@ -187,7 +206,10 @@ export const buildMismatchRows = (moves: SpecMoves, mismatch: Mismatch): Row[] =
   return [
     ["broken", describeViolation(moves, invariants, candidate.state)],
     code,
-    ["the design", `does the same in ${candidate.moves.map(formatMove).join(", ")}`],
+    [
+      "the design",
+      `does the same in ${candidate.moves.map((move) => formatMove(move, moves.model.spec)).join(", ")}`,
+    ],
   ];
 };
 
@@ -217,6 +239,9 @@ export const describeUnmodelledCrash = (follower: MessageFollower, mismatch: Mis
   );
   const hasNodeFault = moves.localActions.some(({ role }) => role === "fault");
   if (!hasCrashed && (mismatch.step.cause !== "crash" || hasNodeFault)) return "";
+  if (findSystem(moves.model.spec)?.faults.restart) return "";
+  if (findSystem(moves.model.spec))
+    return `the design was checked without restarts. Remove restart: false from its faults, and check it again.`;
   return `the design has no step for the crash of ${node}. If ${node} forgets something that the design keeps, store it on disk, or add the crash to the design with \`restarts\` and check that again.`;
 };
 
@@ -245,7 +270,7 @@ const findDuplicates = (steps: readonly ListedStep[]): Set<ListedStep> => {
 
 /** Lists the latest steps of a run with the spec's moves, and then the step that has failed. */
 export const formatFollowedRun = (
-  follower: Pick<MessageFollower, "history" | "candidates">,
+  follower: Pick<MessageFollower, "history" | "candidates" | "moves">,
   failed?: ListedStep,
 ): string[] => {
   const followed = follower.history.map(({ step }) => step);
@@ -256,7 +281,10 @@ export const formatFollowedRun = (
   const steps = followed.map((step, index) => {
     const { moves, lost } = ancestry[index + 1];
     const sent = step.sent.length > 0 ? `, and sends ${formatMessages(step.sent)}` : "";
-    const inSpec = [...(lost.length > 0 ? ["as if lost"] : []), ...moves.map(formatMove)];
+    const inSpec = [
+      ...(lost.length > 0 ? ["as if lost"] : []),
+      ...moves.map((move) => formatMove(move, follower.moves.model.spec)),
+    ];
     const note = inSpec.length > 0 ? [`     spec: ${formatList(inSpec)}`] : [];
     const isEmpty = step.cause === "continuation" && sent === "" && note.length === 0;
     return isEmpty ? [] : [`${describe(step)}${sent}`, ...note];
@@ -278,11 +306,12 @@ export const formatFollowedRun = (
 };
 
 /** The first line is the likeliest cause of a stall. */
-export const describeOmissions = (omissions: readonly Omission[]): string[] =>
+export const describeOmissions = (omissions: readonly Omission[], spec: AnySpec): string[] =>
   omissions.slice(0, MAX_OMISSIONS_SHOWN).map(({ kind, node = "the code", move, message }) => {
-    const call = formatMove(move);
+    const call = formatMove(move, spec);
     if (!message) return `${node} ignores a message that changes the design's state: ${call}`;
     const unsent = `${node} does not send ${formatSpecMessage(message)}`;
-    if (kind === "neglected") return `${unsent}, although the design's ${call} stays enabled`;
+    if (kind === "neglected")
+      return `${unsent}, although ${formatDesignMove(move, spec)} stays enabled`;
     return `${unsent}, which the design sends in ${call}`;
   });

@@ -4,8 +4,11 @@
 //     if     faults and early timeouts end, and accept keeps happening
 //     up to  promised = 3 with faults; the recovery needs 4
 //
-// `sampled` and `never taken` may follow. Each row has several wordings, and gets the longest that fits.
+// A system also lists its `faults`. `sampled` and `never taken` may follow.
+// Each row has several wordings, and gets the longest that fits.
 // `--verbose` prints the rows of result-text.ts instead, and JSON has everything.
+
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { FAULT_BOUND } from "../model/definition/model.ts";
 import type { PropertyResult, Result } from "../result.ts";
 import { formatActions } from "./action-lists.ts";
@@ -14,22 +17,25 @@ import type { ReportContext } from "./context.ts";
 import { listLimitingBounds } from "./merged-text.ts";
 import { summarizeSkippedChecks } from "./skipped-text.ts";
 import { describeStops } from "./stop-text.ts";
+import { describeFaults } from "./system-faults.ts";
+import { restateResult } from "./system-wording.ts";
 import { fitRows, formatCount, joinNames, type Row, type Wordings } from "./text-layout.ts";
 
 export const buildPassRows = (result: Result, context: ReportContext): Row[] =>
   fitRows([
-    ["holds", describeProperties(result)],
-    ["if", describeConditions(listAssumptions(result))],
+    ["holds", describeProperties(result, context.spec)],
+    ["faults", [describeFaults(context.spec)].filter(Boolean)],
+    ["if", describeConditions(listAssumptions(result), context.spec)],
     describeScope(result, context),
     ["sampled", describeRaisedCounters(result)],
     ["never taken", describeUntaken(result)],
   ]);
 
 /** The rows for a test runner, which lists the properties itself. The author knows the bounds. */
-export const buildCaveatRows = (result: Result): Row[] =>
+export const buildCaveatRows = (result: Result, spec?: ReportContext["spec"]): Row[] =>
   fitRows([
-    ["if", describeConditions(listAssumptions(result))],
-    ["skipped", summarizeSkippedChecks(result)],
+    ["if", describeConditions(listAssumptions(result), spec)],
+    ["skipped", summarizeSkippedChecks(restateResult(result, spec))],
   ]);
 
 /** Says what makes a property weaker than its name suggests. */
@@ -41,7 +47,7 @@ const qualify = (name: string, { safetyOnly }: PropertyResult, result: Result): 
   return safetyOnly ? " (safety only)" : "";
 };
 
-const describeProperties = (result: Result): string[] => {
+const describeProperties = (result: Result, spec: ReportContext["spec"]): string[] => {
   const held = Object.entries(result.properties).filter(
     ([, { verdict }]) => verdict === "verified",
   );
@@ -53,7 +59,8 @@ const describeProperties = (result: Result): string[] => {
     // With `--property`, a witness may be all that was asked for.
     const reached = held.filter(([, { kind }]) => kind === "witness").map(([name]) => name);
     if (deadlock.length > 0) return [`${deadlock[0]}, and nothing else was checked`];
-    return reached.length > 0 ? [`the witness ${joinNames(reached)}`] : [];
+    if (reached.length > 0) return [`the witness ${joinNames(reached)}`];
+    return findSystem(spec) ? ["no handler throws, and nothing else was checked"] : [];
   }
   const format = ({ name, note }: (typeof declared)[number]) => name + note;
   // A property with a note is the last to be left out.

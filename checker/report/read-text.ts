@@ -1,9 +1,11 @@
 // Formats the values that a violated property or a false guard read, for the terminal and the page.
+
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { FailedGuard, StateRead } from "../result.ts";
 import type { OriginalTextFinder } from "../source/original-text.ts";
 import { keepReadRows } from "./read-rows.ts";
 import { getVariableSchema } from "./state-text.ts";
+import { describeAddedCondition, nameSystemStep } from "./system-step-text.ts";
 import { escapeControlCharacters, indent } from "./text-layout.ts";
 import { formatAction, formatValue, getFieldSchema } from "./value-text.ts";
 
@@ -61,10 +63,15 @@ export const formatFailedGuard = (
   },
 ): string[] => {
   const source = findOriginal?.(text) ?? text;
+  const handler = nameSystemStep({ action, args }, spec);
+  const added = handler && describeAddedCondition(condition, text);
+  if (added) return [`${handler} is disabled: ${added}`];
+  // The conditions of a handler have only generated names.
+  const name = condition === undefined || handler !== undefined ? "" : `${condition}: `;
   return [
-    `${formatAction(action, args, spec)} is disabled: ${condition === undefined ? "" : `${condition}: `}${source}`,
+    `${handler ?? formatAction(action, args, spec)} is disabled: ${name}${source}`,
     ...indent(reason?.split("\n").map(escapeControlCharacters) ?? [], 2),
     ...indent(formatReads(reads, new Set(), spec), 2),
-    ...(alsoFalse ? [`  also false: ${alsoFalse.join(", ")}`] : []),
+    ...(alsoFalse && handler === undefined ? [`  also false: ${alsoFalse.join(", ")}`] : []),
   ];
 };

@@ -1,9 +1,11 @@
 // Formats the output of `quorate replay`.
+
 import type { ReplayResult } from "../check/replay.ts";
 import type { Trace } from "../result.ts";
 import { formatHeading, type ReportContext } from "./context.ts";
 import { explainViolation } from "./explanation.ts";
 import { omitHiddenVariables } from "./shown-state.ts";
+import { rewordLines } from "./system-wording.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 import { formatTrace } from "./trace-text.ts";
 
@@ -38,9 +40,12 @@ export const formatReplayResult = (
       omitHiddenVariables(shownTrace, context.hidden),
       context.spec,
       context.formatMessages?.(shownTrace, context.hidden),
+      context.locateHandler,
     ),
-    ...end,
-    ...(note === undefined ? [] : [`  ${escapeControlCharacters(note)}`]),
+    ...rewordLines(
+      [...end, ...(note === undefined ? [] : [`  ${escapeControlCharacters(note)}`])],
+      context.spec,
+    ),
     "",
     `${confirmed ? context.colors.good("confirmed") : context.colors.bad("refuted")} ${counts}${mutant}`,
   ];

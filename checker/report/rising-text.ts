@@ -1,8 +1,11 @@
 // What a report says about the runs beyond `faultsWithin`: a proof of recovery, or a number that keeps rising.
+
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Result, RisingNumber, Trace, ViolationExplanation } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { formatFailedGuard, formatReads } from "./read-text.ts";
+import { nameStep } from "./system-names.ts";
+import { formatSystemStep } from "./system-step-text.ts";
 import { escapeControlCharacters, formatList, indent, type Row } from "./text-layout.ts";
 import { formatAction } from "./value-text.ts";
 
@@ -105,12 +108,12 @@ export const formatRounds = (
   const guards = blocked.flatMap((step) => formatFailedGuard(step.action, step, context));
   const steps = first === last ? `step ${last}` : `steps ${first} to ${last}`;
   const refused = selectRefusals(refusedMessages).flatMap(({ step, action, args, reads }) => [
-    `step ${step}: ${formatAction(action, args)}`,
+    `step ${step}: ${formatSystemStep({ action, args }, spec) ?? formatAction(action, args)}`,
     ...indent(formatReads(reads, new Set(), spec), 2),
   ]);
   return [
     repeated.length > 0
-      ? `the rounds repeat ${formatList(repeated)}, as in ${steps}`
+      ? `the rounds repeat ${formatList([...new Set(repeated.map((name) => nameStep(spec, name)))])}, as in ${steps}`
       : `one round is ${steps}`,
     ...(refused.length > 0
       ? [

@@ -4,6 +4,7 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { INTERNAL } from "../../specs/language/process-metadata.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { getDerivedTypes } from "../../specs/language/types/derived.ts";
 import type { Model } from "../model/definition/model.ts";
 import {
@@ -16,12 +17,19 @@ import type { RecordedState } from "../trace/derived-values.ts";
 import { omitField } from "./omit-field.ts";
 import { getVariableShapes, type Shape, toShape } from "./state-shape.ts";
 import { formatState, formatStateChanges, type JsonState } from "./state-text.ts";
+import { formatHeldReplies } from "./system-replies.ts";
 
 /** Formats all variables and derived values. */
 export const formatShownState = (step: RecordedState, spec: AnySpec | undefined): string[] => [
-  ...formatState(step.state, spec?.state),
+  ...formatVariables(step.state, spec),
   ...formatDerivedValues(undefined, step, spec),
 ];
+
+const formatVariables = (state: JsonState, spec: AnySpec | undefined): string[] => {
+  if (spec === undefined || findSystem(spec) === undefined) return formatState(state, spec?.state);
+  const { waiting: _, ...declared } = state;
+  return [...formatState(declared, spec.state), ...formatHeldReplies(state, spec)];
+};
 
 /** Formats the variables and derived values that a step changed. */
 export const formatShownChanges = (

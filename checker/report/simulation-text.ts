@@ -1,6 +1,8 @@
 // Formats the output of `quorate simulate`.
 
 import type { AnySpec } from "../../specs/language/index.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
+import { findSystemStep } from "../../specs/language/system/steps.ts";
 import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
 import type { Colors } from "./colors.ts";
@@ -8,6 +10,9 @@ import { formatHeading, type ReportContext } from "./context.ts";
 import { formatJavaScriptHint } from "./javascript-page.ts";
 import { canSimulate } from "./open-liveness-text.ts";
 import { formatCounterexample, formatExplainedTrace } from "./result-text.ts";
+import { describeFaults } from "./system-faults.ts";
+import { nameStep } from "./system-names.ts";
+import { rewordLines } from "./system-wording.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatTrace } from "./trace-text.ts";
 
@@ -23,8 +28,16 @@ export const formatSimulationResult = (
   const shown =
     result.shown === undefined
       ? []
-      : [...formatTrace(result.shown, context.spec, context.formatMessages?.(result.shown)), ""];
-  return [
+      : [
+          ...formatTrace(
+            result.shown,
+            context.spec,
+            context.formatMessages?.(result.shown),
+            context.locateHandler,
+          ),
+          "",
+        ];
+  const lines = [
     formatHeading(result.target, context),
     ...(result.found === undefined ? shown : formatFinding(result, context)),
     ...(result.risingRun ? formatExplainedTrace(result.risingRun, context) : []),
@@ -32,6 +45,7 @@ export const formatSimulationResult = (
     ...(result.verdict === "error" && result.found === undefined ? formatError(result) : []),
     formatLastLine(result, context.colors),
   ];
+  return rewordLines(lines, context.spec);
 };
 
 const formatError = ({ message = "" }: SimulateResult): string[] => [
@@ -70,9 +84,16 @@ const buildRows = (
       `no violation in ${formatThousands(runs)} random run${runs === 1 ? "" : "s"} (not exhaustive)`,
     ],
     ["stopped", formatStopReason(result)],
-    ["held so far", formatList(listUndecided(result, SAFETY_KINDS), 12)],
+    [
+      "held so far",
+      formatList(
+        listUndecided(result, findSystem(spec) ? SAFETY_KINDS_OF_SYSTEMS : SAFETY_KINDS),
+        12,
+      ),
+    ],
+    ["faults", describeFaults(spec)],
     ...buildLivenessRows(result, spec),
-    ...buildCoverageRows(result),
+    ...buildCoverageRows(nameSteps(result, spec)),
   ];
 };
 
@@ -119,12 +140,27 @@ const formatFound = ({
   return notes.join("; ");
 };
 
-const SAFETY_KINDS: readonly PropertyKind[] = ["invariant", "step", "refinement", "deadlock"];
+const SAFETY_KINDS_OF_SYSTEMS: readonly PropertyKind[] = ["invariant", "step", "refinement"];
+const SAFETY_KINDS: readonly PropertyKind[] = [...SAFETY_KINDS_OF_SYSTEMS, "deadlock"];
 
 const listUndecided = ({ properties }: SimulateResult, kinds: readonly PropertyKind[]): string[] =>
   Object.entries(properties)
     .filter(([, { kind, verdict }]) => kinds.includes(kind) && verdict === "incomplete")
     .map(([name, { kind }]) => (kind === "deadlock" ? "no deadlock" : name));
+
+/** Gives the actions of a system their author's names, and leaves out those that it has not written. */
+const nameSteps = (result: SimulateResult, spec: AnySpec | undefined): SimulateResult => {
+  const isOwn = (action: string) => findSystemStep(spec, action)?.type !== "generated";
+  const rename = (actions: readonly string[]) =>
+    actions.filter(isOwn).map((one) => nameStep(spec, one));
+  const counts = Object.entries(result.actions).filter(([action]) => isOwn(action));
+  return {
+    ...result,
+    actions: Object.fromEntries(counts.map(([action, count]) => [nameStep(spec, action), count])),
+    offeredOnly: rename(result.offeredOnly),
+    alwaysCut: rename(result.alwaysCut ?? []),
+  };
+};
 
 /** Shows which witnesses and actions the runs covered, and how the runs ended. */
 const buildCoverageRows = ({

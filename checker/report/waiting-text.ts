@@ -1,7 +1,9 @@
 // Words what an infinite run is waiting for. The reasons of a liveness violation start with this.
+import { findSystemStep } from "../../specs/language/system/steps.ts";
 import type { IgnoredMessage, Trace, UntakenStep } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { describeRead, formatFailedGuard, formatReads } from "./read-text.ts";
+import { formatSystemStep, nameSystemStep } from "./system-step-text.ts";
 import { escapeControlCharacters, formatList, indent } from "./text-layout.ts";
 import { formatAction, formatStepTitle } from "./value-text.ts";
 
@@ -26,7 +28,10 @@ const formatSection = (heading: string, lines: readonly string[]): string[] =>
 const formatUntaken = (steps: readonly UntakenStep[], spec: ReportContext["spec"]): string[] => {
   const lines = steps
     .slice(0, MAX_UNTAKEN_STEPS)
-    .map(({ action, args, cause }) => `${formatStepTitle(action, args, spec)} ${CAUSES[cause]}`);
+    .map(
+      ({ action, args, cause }) =>
+        `${nameSystemStep({ action, args }, spec) ?? formatStepTitle(action, args, spec)} ${CAUSES[cause]}`,
+    );
   const others = steps.slice(MAX_UNTAKEN_STEPS).map(({ action }) => action);
   return others.length > 0 ? [...lines, `also ${formatList(others)}`] : lines;
 };
@@ -62,7 +67,7 @@ export const formatWaiting = (
   if (why === undefined || loop === undefined) return [];
   const { ignoredMessages = [], neverTaken = [], blocked = [], missingMessages = [] } = why;
   const ignored = pickIgnored(ignoredMessages, context.spec).flatMap(({ action, args, reads }) => [
-    formatAction(action, args),
+    formatSystemStep({ action, args }, context.spec) ?? formatAction(action, args),
     ...indent(formatReads(reads, new Set(), context.spec), 2),
   ]);
   if (ignoredMessages.length > MAX_IGNORED_MESSAGES)
@@ -73,14 +78,23 @@ export const formatWaiting = (
     context.spec,
   );
   const mistimed = formatUntaken(neverTaken.filter(isMistimed), context.spec);
-  const guards = blocked.flatMap((step) => [
-    ...formatFailedGuard(step.action, step, context),
-    ...(step.usedUp === undefined || context.spec?.actions[step.action]?.clock
-      ? []
-      : [`  ${describeUsedUp(step.usedUp)}`]),
-  ]);
+  const isOwn = ({ action }: { action: string }) =>
+    findSystemStep(context.spec, action)?.type !== "generated";
+  const guards = blocked
+    .filter(isOwn)
+    .flatMap((step) => [
+      ...formatFailedGuard(step.action, step, context),
+      ...(step.usedUp === undefined || context.spec?.actions[step.action]?.clock
+        ? []
+        : [`  ${describeUsedUp(step.usedUp)}`]),
+    ]);
+  const findReceiver = (action: string) => {
+    const step = findSystemStep(context.spec, action);
+    return step?.type === "on" ? step.kind.name : undefined;
+  };
   const missing = missingMessages.map(
-    ({ action, types }) => `no ${types.join(" or ") || "message"} for ${action}`,
+    ({ action, types }) =>
+      `no ${types.join(" or ") || "message"} for ${findReceiver(action) ?? action}`,
   );
   // Most receivers are rightly idle, so they are named only for lack of a better reason.
   const showsMissing = missing.length > 0 && ignored.length + guards.length === 0;

@@ -7,7 +7,7 @@ import { getProcessAction } from "../../specs/language/process-metadata.ts";
 import { getHelperCall } from "../../specs/language/property.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import { findSystem } from "../../specs/language/system/definition.ts";
-import { findSystemStep } from "../../specs/language/system/steps.ts";
+import { findSystemStep, isHandlerStep } from "../../specs/language/system/steps.ts";
 import { readModuleSources, type SourceText } from "../loader/source-text.ts";
 import { basename, relative } from "../platform/files.ts";
 import type { Untyped } from "../runner/schema/schema.ts";
@@ -110,8 +110,9 @@ export const createDefinitionFinder = (
   return (property) => {
     sources ??= putSpecFileFirst(spec.name, readModuleSources(module));
     const found =
-      (sections.includes("actions") && findHandler(sources, spec, property)) ||
-      findMember(sources, spec, property, sections);
+      sections.includes("actions") && findSystemStep(spec, property)
+        ? findHandler(sources, spec, property)
+        : (findUntil(sources, spec, property) ?? findMember(sources, spec, property, sections));
     if (found === undefined) return undefined;
     const { source, node } = found;
     const says = findCommentAbove(source.text, node);
@@ -157,10 +158,26 @@ const findHandler = (
   const step = findSystemStep(spec, action);
   if (step === undefined || !("kind" in step) || step.type === "stop") return undefined;
   const { kind } = step;
+  // A mutant may have replaced the effect.
+  const { effect } = getProcessAction(Reflect.get(spec, "actions")[action])?.step?.written ?? {};
   const handler =
     "label" in step
-      ? { kind, label: step.label, code: kind[step.type][step.label].effect }
+      ? { kind, label: step.label, code: effect }
       : { kind, label: "start", code: kind.start };
+  const written = findHandlerCode(sources, handler, findSpecCall(sources, spec));
+  return written && { source: written.source, node: written.member };
+};
+
+/** The goal `putReplies` of a system is written as the `until` of its request `put`. */
+const findUntil = (
+  sources: readonly SourceText[],
+  spec: DeclaredSpec,
+  goal: string,
+): Found | undefined => {
+  const code = Reflect.get(spec, "liveness")?.[goal]?.until;
+  const step = code && findSystemStep(spec, goal.replace(/Replies$/, ""));
+  if (!isHandlerStep(step)) return undefined;
+  const handler = { kind: step.kind, label: "until", code };
   const written = findHandlerCode(sources, handler, findSpecCall(sources, spec));
   return written && { source: written.source, node: written.member };
 };

@@ -1,5 +1,6 @@
 // Says why the design cannot follow a node, and decides whether that shows a bug.
 
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import { getInitialStates } from "../../conform/followed-model.ts";
 import type { MessageFollower, Mismatch } from "../../conform/messages/message-follower.ts";
 import { findBound } from "../../conform/messages/run-limits.ts";
@@ -9,7 +10,7 @@ import { NO_COLORS } from "../../report/colors.ts";
 import {
   buildMismatchRows,
   describeUnmodelledCrash,
-  formatMove,
+  formatDesignMove,
 } from "../../report/node-step-text.ts";
 import { formatRows, type Row } from "../../report/text-layout.ts";
 import type { MessageRoute } from "../node-types.ts";
@@ -103,15 +104,19 @@ const describeSplitWrites = (
     interrupted.sentBeforeCrash > 0
       ? "\nIt had sent a message already. If that rests on the write that was lost, the code is wrong. Await the write before you send."
       : "";
-  return `${held.node} crashed in the middle of a step, after ${interrupted.lastStoreCall}. If the step has a further write, the design lacks a crash between the two. Store both in one write, or split the design's action and check it again.\nIf it has none, ${held.node} does not load all that the design keeps.${earlySend}`;
+  return `${held.node} crashed in the middle of a step, after ${interrupted.lastStoreCall}. If the step has a further write, the design lacks a crash between the two. Store both in one write, or split the design's ${findSystem(design.model.spec) ? "handler" : "action"} and check it again.\nIf it has none, ${held.node} does not load all that the design keeps.${earlySend}`;
 };
 
-const describeLostState = ({ goal }: Mismatch, { held }: MismatchContext): string | undefined => {
+const describeLostState = (
+  { goal }: Mismatch,
+  { design, held }: MismatchContext,
+): string | undefined => {
   if (held.crash !== "restarts") return undefined;
   if (held.sentBeforeCrash > 0)
     return `${held.node} sent a message, and lost the state behind it in the crash. Await the write before you send.`;
   if (goal.changed.length === 0) return undefined;
-  return `${held.node} restarts with another state than the design. Store and load what the design keeps, or let the design forget it too, with \`restarts\`, and check that again.`;
+  const how = findSystem(design.model.spec) ? "under `volatile`" : "with `restarts`";
+  return `${held.node} restarts with another state than the design. Store and load what the design keeps, or let the design forget it too, ${how}, and check that again.`;
 };
 
 /** Call it last, because the follower takes the step if a timeout explains it. */
@@ -125,6 +130,6 @@ const describeMissingTimer = (
   const timeout = follower.candidates[0].moves.find(({ action }) => action.role === "timeout");
   return (
     timeout &&
-    `the design's ${formatMove(timeout)} would fit, but it is a timeout, and no timer of ${held.node} fired. If the code is right, let the design's handler do the same, and check it again.`
+    `${formatDesignMove(timeout, design.model.spec)} would fit, but it is a timeout, and no timer of ${held.node} fired. If the code is right, let the design's handler do the same, and check it again.`
   );
 };

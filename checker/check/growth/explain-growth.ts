@@ -3,6 +3,7 @@
 // factors.ts has the figures. The advice starts with what loses nothing: resetting the locals
 // that dead-locals.ts finds, and symmetry. The rest changes what is checked, so each line
 // says which bugs it hides. probes.ts lets the advice try the spec's code on sampled states.
+import { findSystem, type SystemFaults } from "../../../specs/language/system/definition.ts";
 import { hasLiveness, type Model } from "../../model/definition/model.ts";
 import type { GrowthFactor, GrowthReport } from "../../result.ts";
 import type { ProjectionCounter, Search, StatePart } from "../../search/search.ts";
@@ -33,7 +34,8 @@ export const explainGrowth = (
     ...suggestSymmetry(model, search),
     ...suggestSymbolicEngine(model, search),
     ...suggestNoFaults(model, search),
-    ...suggestFewerMessages(model, search, runs, factors),
+    // The senders of a system cannot see the network, and its author does not size it.
+    ...(findSystem(model.spec) ? [] : suggestFewerMessages(model, search, runs, factors)),
     ...suggestSmallerModel(model, runs, factors),
   ];
   return { states: counter.states, factors, advice };
@@ -129,9 +131,21 @@ const suggestSymbolicEngine = (model: Model, search: Search): string[] => {
 const suggestNoFaults = (model: Model, { queue, taken }: Search): string[] => {
   const faults = model.actions.filter(({ name, role }) => role === "fault" && taken[name] > 0);
   if (queue === 0 || faults.length === 0) return [];
+  const system = findSystem(model.spec);
+  if (system !== undefined) return suggestFewerFaults(system.faults);
   const names = faults.map(({ name }) => JSON.stringify(name)).join(", ");
   const condition = `(_, __, step) => ![${names}].includes(step.name)`;
   return [
     `look for a bug without faults first, with check or simulate. That hides every bug that needs a fault, so a pass proves nothing. ${formatNewBound(model, "allow", "noFaults", condition)}`,
+  ];
+};
+
+/** Without losses, retries would pile up, so those stay. */
+const suggestFewerFaults = ({ duplicate, restart }: SystemFaults): string[] => {
+  const entries = Object.entries({ duplicate, restart }).filter(([, isOn]) => isOn);
+  if (entries.length === 0) return [];
+  const members = entries.map(([name]) => `${name}: false`).join(", ");
+  return [
+    `look for a bug with fewer faults first, with faults: { ${members} }. That hides every bug that needs one of those, so a pass proves less`,
   ];
 };

@@ -1,4 +1,5 @@
 // Suggests smaller types for the parts of the state that multiply it most.
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import { hasFaultBound, type Model } from "../../model/definition/model.ts";
 import { listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
@@ -65,7 +66,7 @@ const describeVariable = (
   if (schema.kind === "list" && (runs.length === 0 || runs.flat().some(hasSeveralItems)))
     return grows
       ? `${name} only grows in the sampled runs, so it may be mostly history. If so, keep only what is read later, such as its last item, or a flag that an invariant checks`
-      : `${name} has room for ${schema.atMost} items, and each order of them is another state. Use setOf if neither order nor repeats matter. Allowing fewer items hides every bug that needs more`;
+      : `${name} has ${findSystem(model.spec) ? "several" : `room for ${schema.atMost}`} items, and each order of them is another state. Use setOf if neither order nor repeats matter. Allowing fewer items hides every bug that needs more`;
   return undefined;
 };
 

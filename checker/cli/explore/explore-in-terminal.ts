@@ -7,10 +7,10 @@ import { describeDisabledSteps } from "../../report/disabled-steps.ts";
 import { evaluateExpression } from "../../report/page/evaluate.ts";
 import { buildExpressionScope } from "../../report/page/explore-page.ts";
 import { formatShownState, getShownState, omitHiddenBySpec } from "../../report/shown-state.ts";
+import { formatStepHeading } from "../../report/system-step-text.ts";
 import { escapeControlCharacters, indent } from "../../report/text-layout.ts";
 import { addRepetitions, groupTicks } from "../../report/time-text.ts";
 import { formatStepLines } from "../../report/trace-text.ts";
-import { formatAction } from "../../report/value-text.ts";
 import { createOriginalTextFinder } from "../../source/original-text.ts";
 import { findInstanceModule } from "../../source/spec-location.ts";
 import { recordState } from "../../trace/derived-values.ts";
@@ -82,7 +82,7 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
     ...(before === undefined
       ? ["initially", ...formatShownState(last, spec).map((text) => `  ${text}`)]
       : [
-          `step ${group.last}: ${addRepetitions(formatAction(last.action, last.args, spec), group)}`,
+          `step ${group.last}: ${addRepetitions(formatStepHeading(last, spec), group)}`,
           ...formatStepLines(before, last, spec).map((text) => `  ${text}`),
         ]),
     ...(violated.length > 0 ? [`violated: ${violated.join(", ")}`] : []),
@@ -91,7 +91,7 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
       .enabled()
       .map(
         ({ action, args }, i) =>
-          `${String(i + 1).padStart(3)}  ${formatAction(action, args, spec)}`,
+          `${String(i + 1).padStart(3)}  ${formatStepHeading({ action, args }, spec)}`,
       ),
   ];
 };

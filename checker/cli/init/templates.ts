@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { readCatalogueSources } from "../catalogue-sources.ts";
 import { createSpecTsconfig } from "../compiler-options.ts";
 import type { ProjectSetup } from "./project-setup.ts";
+import { SYSTEM_NODE_TEST, SYSTEM_TEMPLATE } from "./system-starter.ts";
 
 /** The text of each file, by its path. */
 export type Files = Readonly<Record<string, string>>;
@@ -125,6 +126,11 @@ const generateTest = (
 export const generateExample = (folder: string, setup: ProjectSetup): Files => ({
   [`${folder}/lock.ts`]: SPEC_TEMPLATE,
   ...generateTest(`${folder}/lock.test`, "lock.ts", setup, NODE_TEST),
+});
+
+export const generateSystemExample = (folder: string, setup: ProjectSetup): Files => ({
+  [`${folder}/payments.ts`]: SYSTEM_TEMPLATE,
+  ...generateTest(`${folder}/payments.test`, "payments.ts", setup, SYSTEM_NODE_TEST),
 });
 
 /** The copy gets a folder of its own, so that it never imports an unrelated file of the user's. */

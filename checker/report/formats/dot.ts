@@ -1,10 +1,11 @@
 // Exports a trace as a Graphviz graph. Each state is a node that shows what its step changed.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Trace } from "../../result.ts";
 import { formatShownChanges, formatShownState, omitHiddenBySpec } from "../shown-state.ts";
+import { formatStepHeading } from "../system-step-text.ts";
 import { escapeControlCharacters } from "../text-layout.ts";
 import { addRepetitions, formatLoopDuration, groupTicks } from "../time-text.ts";
-import { formatAction } from "../value-text.ts";
 import { formatEnding, isWitnessRun } from "../witness-run.ts";
 
 export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => {
@@ -21,7 +22,7 @@ export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => 
   });
   const edges = groups.slice(1).map((group) => {
     const { action, args } = steps[group.last];
-    const label = quoteLabel([addRepetitions(formatAction(action, args, spec), group)]);
+    const label = quoteLabel([addRepetitions(formatStepHeading({ action, args }, spec), group)]);
     return `  s${group.first - 1} -> s${group.last} [label=${label}];`;
   });
   const duration = formatLoopDuration(trace, spec);

@@ -8,10 +8,11 @@ import { formatConnectionStep } from "../connection-text.ts";
 import { formatDerivedValues } from "../shown-state.ts";
 import { findProcesses, getVariableShapes } from "../state-shape.ts";
 import { getVariableSchema } from "../state-text.ts";
+import { formatStepHeading } from "../system-step-text.ts";
 import { escapeControlCharacters } from "../text-layout.ts";
 import { addRepetitions, formatLoop, groupTicks, listStepsOf } from "../time-text.ts";
 import { type TracedMessage, TraceEvents } from "../trace-events.ts";
-import { formatAction, formatValue } from "../value-text.ts";
+import { formatValue } from "../value-text.ts";
 import { formatEnding } from "../witness-run.ts";
 
 /** Mermaid does not render a longer diagram unless its `maxTextSize` is raised. */
@@ -73,7 +74,8 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
     const { first, last: i } = group;
     const { action, args } = trace.steps[i];
     const title =
-      formatConnectionStep({ action, args }, model.spec) ?? formatAction(action, args, model.spec);
+      formatConnectionStep({ action, args }, model.spec) ??
+      formatStepHeading({ action, args }, model.spec);
     const actionNote =
       i === 0 ? [] : [note(getParticipant(steps[i].by), `${i} ${addRepetitions(title, group)}`)];
     // Draw received messages before the action, and sent messages after it.

@@ -1,10 +1,11 @@
 // Exports a trace as a log with vector clocks, which ShiViz draws as a space-time diagram. ShiViz's
 // default regular expression parses the log.
+
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { findProcesses, getVariableShapes } from "../state-shape.ts";
+import { formatStepHeading } from "../system-step-text.ts";
 import { TraceEvents } from "../trace-events.ts";
-import { formatAction } from "../value-text.ts";
 
 type VectorClock = Readonly<Record<string, number>>;
 
@@ -33,7 +34,7 @@ export const formatShiviz = (trace: Trace, model: Model): string => {
     const incoming = messages
       .filter(({ received, lost }) => lost === i || received.some(({ step }) => step === i))
       .map(({ sent }) => stepClocks[sent]);
-    const text = `${i} ${formatAction(action, args, model.spec)}`;
+    const text = `${i} ${formatStepHeading({ action, args }, model.spec)}`;
     stepClocks.push(logEvent(toHostName(by), text, incoming));
     for (const other of also) logEvent(toHostName(other), text, [stepClocks[i]]);
   });

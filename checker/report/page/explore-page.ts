@@ -10,6 +10,7 @@ import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";
 import { type DisabledStepText, describeDisabledSteps } from "../disabled-steps.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
+import { formatSystemStep } from "../system-step-text.ts";
 import { renderDocument } from "./document.ts";
 import type { DisabledGroup, ExplorePosition, ExpressionScope } from "./page-data.ts";
 import type { PageSources } from "./trace-data.ts";
@@ -26,12 +27,16 @@ export const renderExplorePage = (
   const { model, state } = walker;
   const { possible } = walker.choices();
   const current = getShownState(recordState(model, state), model.spec);
-  const choices = listRouteSegments(possible).map(({ turn, choice }) => ({
-    turn,
-    ...toNamedStep(choice),
-    ...(choice.action.environment && { environment: true }),
-    patch: diffJson(current, getShownState(recordState(model, choice.after), model.spec)),
-  }));
+  const choices = listRouteSegments(possible).map(({ turn, choice }) => {
+    const step = toNamedStep(choice);
+    const title = formatSystemStep(step, model.spec);
+    return {
+      turn,
+      ...step,
+      ...(title === undefined ? choice.action.environment && { environment: true } : { title }),
+      patch: diffJson(current, getShownState(recordState(model, choice.after), model.spec)),
+    };
+  });
   const trace = walker.trace();
   const explore = {
     ...position,

@@ -36,6 +36,8 @@ export interface PageStep extends Pick<TraceStep, "action" | "args"> {
   readonly patch: Patch;
   /** Replaces the action and its arguments in headings. */
   readonly title?: string;
+  /** Replaces the name of the action in diagrams. */
+  readonly label?: string;
   /** Replaces the source of the action. */
   readonly source?: SourceQuote | undefined;
 }

@@ -2,6 +2,7 @@
 // the spec, and the state graph of small instances.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { findSystemStep } from "../../../specs/language/system/steps.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { applyRoom } from "../../model/definition/network-room.ts";
@@ -11,6 +12,9 @@ import { buildAssumptionRows, buildSkippedRows, hasSiblingIn } from "../caveat-t
 import { buildStrengthRows } from "../result-text.ts";
 import { buildRecoveryRow } from "../rising-text.ts";
 import { getShownShapes } from "../shown-state.ts";
+import { describeFaults } from "../system-faults.ts";
+import { nameStep } from "../system-names.ts";
+import { restateResult, rewordForSystem } from "../system-wording.ts";
 import { renderDocument } from "./document.ts";
 import { buildStateGraph, layOutGraph, type StateGraph } from "./state-graph.ts";
 
@@ -48,7 +52,12 @@ const buildResultData = (
   cwd: string,
   hasSibling: boolean,
 ) => {
-  const { target, mutant, verdict, expected, states, depth, message, properties } = result;
+  const { spec } = model;
+  const shown = restateResult(result, spec);
+  const { target, mutant, verdict, expected, states, depth, message, properties } = shown;
+  const actions = model.actions.filter(
+    ({ name }) => findSystemStep(spec, name)?.type !== "generated",
+  );
   const findDefinition = createDefinitionFinder(model.instance.address?.module, model.spec, cwd);
   return {
     target,
@@ -57,7 +66,7 @@ const buildResultData = (
     expected,
     states,
     depth,
-    message,
+    message: message && rewordForSystem(message, spec),
     isAsExpected: verdict === expected && result.mismatches.length === 0,
     properties: Object.entries(properties).map(
       ([name, { kind, verdict: propertyVerdict, depth: after }]) => {
@@ -72,8 +81,8 @@ const buildResultData = (
         };
       },
     ),
-    actions: model.actions.map((action) => ({
-      name: action.name,
+    actions: actions.map((action) => ({
+      name: nameStep(spec, action.name),
       environment: action.environment,
       taken: result.actions[action.name] ?? 0,
       conditions: action.conditions.map(({ name }) =>
@@ -82,10 +91,13 @@ const buildResultData = (
     })),
     notes: [
       buildRecoveryRow(result),
-      ...buildAssumptionRows(result),
-      ...buildSkippedRows(result, hasSibling),
-      ...buildStrengthRows(result),
-    ].filter(([title, text]) => text !== "" && title !== "reached"),
+      ["faults", describeFaults(spec)] as const,
+      ...buildAssumptionRows(shown),
+      ...buildSkippedRows(shown, hasSibling),
+      ...buildStrengthRows(shown),
+    ]
+      .filter(([title, text]) => text !== "" && title !== "reached")
+      .map(([title, text]) => [title, text && rewordForSystem(text, spec)] as const),
     ...(graph && {
       graph: { states: graph.states, ...layOutGraph(graph) },
       shapes: getShownShapes(model),

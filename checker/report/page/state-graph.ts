@@ -11,6 +11,7 @@ import { listSteps } from "../../search/enabled-steps.ts";
 import { recordState } from "../../trace/derived-values.ts";
 import { toNamedStep } from "../../trace/walker.ts";
 import { getShownState } from "../shown-state.ts";
+import { formatSystemStep } from "../system-step-text.ts";
 import { formatAction } from "../value-text.ts";
 
 export interface GraphState {
@@ -60,7 +61,8 @@ export const buildStateGraph = (model: Model, maxStates: number): StateGraph | u
     for (const name of witnesses) witnessed.add(name);
     const steps = choices.possible.map((choice) => {
       const { action, args } = toNamedStep(choice);
-      return { to: addState(choice.after, index), call: formatAction(action, args) };
+      const call = formatSystemStep({ action, args }, model.spec) ?? formatAction(action, args);
+      return { to: addState(choice.after, index), call };
     });
     states.push({
       state: getShownState(recordState(model, state), model.spec),

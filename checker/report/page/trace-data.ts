@@ -2,6 +2,7 @@
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { getProgramParts } from "../../../specs/language/process-metadata.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { TIME_CAN_PASS } from "../../model/definition/time-property.ts";
 import { stateFromJson } from "../../model/semantics/json.ts";
@@ -21,6 +22,9 @@ import { listPileUpRemedies } from "../pile-up-remedies.ts";
 import { formatPartCalls } from "../process-text.ts";
 import { getShownShapes, getShownState } from "../shown-state.ts";
 import { getVariableShapes, isSameJson } from "../state-shape.ts";
+import { labelSystemStep } from "../system-names.ts";
+import { formatSystemStep } from "../system-step-text.ts";
+import { rewordLines } from "../system-wording.ts";
 import { formatLoopDuration } from "../time-text.ts";
 import { foldTicks } from "./fold-ticks.ts";
 import { findLanes } from "./lanes.ts";
@@ -34,7 +38,9 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
 
 const collectTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData => {
   const states = trace.steps.map((step) => getShownState(step, model.spec));
-  const { derived, hidden = [] } = model.spec;
+  const { derived } = model.spec;
+  const held = findSystem(model.spec) && "waiting" in model.spec.state ? ["waiting"] : [];
+  const hidden = [...(model.spec.hidden ?? []), ...held];
   const { processes, events, messages, transfers } = findLanes(
     trace,
     model,
@@ -75,9 +81,18 @@ const collectTraceData = (trace: Trace, model: Model, sources: PageSources): Tra
       ),
   };
   const steps = trace.steps.map(({ action, args }, i) => {
-    const title = formatConnectionStep({ action, args }, model.spec);
+    const title =
+      formatSystemStep({ action, args }, model.spec) ??
+      formatConnectionStep({ action, args }, model.spec);
     const patch = i === 0 ? [] : diffJson(states[i - 1], states[i]);
-    return { action, args, patch, ...(title !== undefined && { title }) };
+    const label = labelSystemStep(model.spec, action);
+    return {
+      action,
+      args,
+      patch,
+      ...(title !== undefined && { title }),
+      ...(label !== undefined && { label }),
+    };
   });
   const reads = findLivenessReads(trace, model);
   const why = reads.length > 0 && { why: { ...trace.why, reads } };
@@ -160,7 +175,10 @@ const explain = (trace: Trace, context: ReportContext): ReturnType<PageSources["
   const { part, reads = [], ...rest } = trace.why ?? { because: [] };
   // The page has a table of the values, and folds the conditions with the rest of the code.
   const reasons = reads.length > 0 ? { ...rest, because: [] } : trace.why;
-  const why = reasons === undefined ? [] : formatReasons(trace, reasons, definition, context);
+  const why =
+    reasons === undefined
+      ? []
+      : rewordLines(formatReasons(trace, reasons, definition, context), context.spec);
   // A deadlock has no property to quote.
   if (trace.kind === "deadlock") return { why };
   // The advice stands in the header of the page.

@@ -66,12 +66,12 @@ export const formatFailure = (run: MessageRun, seed: number, notes: readonly Row
         ...formatFollowedRun(run.follower),
       ].join("\n");
     case "order": {
-      const { history, candidates } = run.follower;
+      const { history, candidates, moves } = run.follower;
       const untilSwap = history.slice(0, failure.swap.stepIndex + 1);
       return [
         `${title} when ${untilSwap.at(-1)!.step.describe()}`,
         ...formatRows([...buildSwapRows(failure.swap), ...notes], NO_COLORS),
-        ...formatFollowedRun({ history: untilSwap, candidates }),
+        ...formatFollowedRun({ history: untilSwap, candidates, moves }),
       ].join("\n");
     }
     case "step": {

@@ -88,7 +88,10 @@ export class MessageRun {
       },
       explainStall: () => {
         this.hasStalled = true;
-        return describeOmissions(listOmissions(this.follower, (node) => !down.has(node)));
+        return describeOmissions(
+          listOmissions(this.follower, (node) => !down.has(node)),
+          this.follower.moves.model.spec,
+        );
       },
     });
     // Only the steps before any other failure are in the history, so a swap among them came first.

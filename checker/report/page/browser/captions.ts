@@ -73,7 +73,8 @@ export const describeAction = (
     const text = `${name}=${formatValue(value)}`;
     return isStored(value, text) ? [] : [text];
   });
-  return [data.steps[step].action + formatRepetitions(data, step), ...args];
+  const { action, label = action } = data.steps[step];
+  return [label + formatRepetitions(data, step), ...args];
 };
 
 // Shared variables

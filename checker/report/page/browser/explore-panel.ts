@@ -78,7 +78,10 @@ export const createExplorePanel = (
       : texts.join(", ");
   };
 
-  const renderChoice = ({ turn, action, args, environment, patch }: EnabledStep, i: number) =>
+  const renderChoice = (
+    { turn, action, args, title, environment, patch }: EnabledStep,
+    i: number,
+  ) =>
     el(
       "li",
       {},
@@ -86,7 +89,7 @@ export const createExplorePanel = (
         "a",
         { href: buildUrl([...taken, turn]) },
         el("kbd", {}, i < 9 && i + 1),
-        code(formatAction({ action, args })),
+        code(title ?? formatAction({ action, args })),
         el("small", {}, environment && "environment: ", describeChanges(patch)),
       ),
     );

@@ -198,7 +198,7 @@ const linkEnvironmentSteps = (data: TraceData): Child => {
     .slice(0, MAX_LINKED_STEPS)
     .map((step) => [
       el("a", { href: `#step-${step}` }, `step ${step}`),
-      ` (${steps[step].action})`,
+      ` (${steps[step].label ?? steps[step].action})`,
     ]);
   if (found.length > MAX_LINKED_STEPS) links.push(`${found.length - MAX_LINKED_STEPS} more`);
   return (

@@ -1,0 +1,25 @@
+// Says which faults the check of a system has tried.
+import type { AnySpec } from "../../specs/language/index.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
+import { formatCount, joinNames } from "./text-layout.ts";
+
+/** For example "loss, reordering and restarts; not tried: duplicates". It is "" for other specs. */
+export const describeFaults = (spec: AnySpec | undefined): string => {
+  const system = findSystem(spec);
+  if (system === undefined) return "";
+  const { lose, duplicate, reorder, restart, stayDown } = system.faults;
+  const hasMessages = Object.keys(system.messages).length > 0;
+  const switches = [
+    ...(hasMessages
+      ? Object.entries({ loss: lose, duplicates: duplicate, reordering: reorder })
+      : []),
+    ["restarts", restart] as const,
+  ];
+  const stops = Object.entries(stayDown)
+    .filter(([, count]) => count > 0)
+    .map(([kind, count]) => `${formatCount(count, kind)} down for good`);
+  const tried = [...switches.filter(([, isOn]) => isOn).map(([name]) => name), ...stops];
+  const untried = switches.filter(([, isOn]) => !isOn).map(([name]) => name);
+  if (tried.length === 0) return "none was tried";
+  return joinNames(tried) + (untried.length > 0 ? `; not tried: ${joinNames(untried)}` : "");
+};

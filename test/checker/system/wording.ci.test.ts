@@ -1,0 +1,78 @@
+// Reports on a system speak of its nodes, handlers and timers, and never of the spec that it compiles to.
+import { expect, test } from "vitest";
+import { createProject } from "../cli/create-project.ts";
+import { runCli } from "../cli/run-cli.ts";
+import { FOREIGN_TERMS, SHOP } from "./faulty-shop.ts";
+
+const checkShop = async (constants: string, ...flags: string[]): Promise<string> => {
+  const project = createProject({ "shop.js": SHOP });
+  const args = ["check", "shop.js#one", "--constants", constants, "--workers", "1", ...flags];
+  const { stdout, stderr } = await runCli(project, ...args);
+  expect(stdout + stderr).not.toMatch(FOREIGN_TERMS);
+  return stdout;
+};
+
+test("a trace says what each node does, with the line of its handler", async () => {
+  const lines = (await checkShop("bug=forgets")).split("\n").map((line) => line.trim());
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/^1 {2}client1 is asked buy\(attempt=\d\) {2}\(shop.js:25\)$/),
+      expect.stringMatching(
+        /^\d {2}server receives Ask\(attempt=\d\) from client1 {2}\(shop.js:10\)$/,
+      ),
+      expect.stringMatching(/^\d {2}server restarts {2}\(shop.js:8\)$/),
+      "sends Ok to client1",
+      "at shop.js:43",
+    ]),
+  );
+});
+
+test("a pass is short, and says which faults were tried", async () => {
+  const report = await checkShop("bug=none");
+  expect(report).toMatch(/holds +soldOnce\n/);
+  expect(report).toMatch(/faults +loss, reordering and restarts; not tried: duplicates\n/);
+  expect(report.trim().split("\n").length).toBeLessThanOrEqual(7);
+});
+
+test.for([
+  ["throws", /server's handler of Ask\(attempt=\d\) from client1: .*boom\n +at shop.js:11/],
+  ["overflows", /server's handler of Ask.*outside range\(0, 2\).*\n +at shop.js:10/],
+  ["random", /list the outcomes under choose/],
+  ["starts", /cold\n +at shop.js:8/],
+  ["refuses", /client's request buy/],
+  [
+    "waits",
+    /the network loses .*client1's timer warn fires {2}\(shop.js:33\).*client1's timer resend is disabled: me.waiting/s,
+  ],
+  ["stops", /client1 stops for good/],
+  ["rises", /served/],
+] as const)("the report on a system that %s uses its author's terms", async ([bug, expected]) => {
+  expect(await checkShop(`bug=${bug}`)).toMatch(expected);
+});
+
+test.for([
+  ["bug=slow", "--verbose", "--engine=merged"],
+  ["bug=logs", "--verbose"],
+  ["bug=slow,clients=3", "--states=1000", "--engine=compiled"],
+  ["bug=slow,clients=3", "--states=10", "--engine=merged"],
+  ["bug=none", "--property=soldOnce"],
+])("the report for %s with %s uses its author's terms", async ([constants, ...flags]) => {
+  expect(await checkShop(constants, ...flags)).toMatch(/^(verified|incomplete) shop/m);
+});
+
+test("a counter that nodes share is an error at its line, though the search notices it first", async () => {
+  const source = SHOP.replace("export const shop", "let total = 0; export const shop").replace(
+    'throw new Error("boom")',
+    "me.sold = total++ % 2",
+  );
+  const project = createProject({ "shop.js": source });
+  const { stdout, status } = await runCli(
+    project,
+    "check",
+    "shop.js#one",
+    "--constants",
+    "bug=throws",
+  );
+  expect(stdout).toContain("shop.js:11: total is outside the node");
+  expect(status).toBe(2);
+});
