@@ -16,7 +16,7 @@ interface ProtocolRow {
   /** Loads the protocol. A replicated log calls `loadMachine` to get its state machine. */
   readonly load: (loadMachine: () => Promise<AnyStateMachine>) => Promise<unknown>;
   /** Loads a custom client for `quorate ask`. The default sends the protocol's own commands. */
-  readonly service?: () => Promise<Service>;
+  readonly service?: () => Promise<Service | undefined>;
   readonly fixed?: FixedSettingReasons;
 }
 
@@ -186,21 +186,28 @@ const askOnlyServices: Readonly<
   },
 };
 
-/** Supports `quorate run ./vote.ts`. The result is empty unless `path` looks like a module. */
+/** Supports `quorate run ./vote.ts#three`. The result is empty unless `target` names a module. */
 const createUserProtocolRow = (
-  path: string,
+  target: string,
   loadModule: LoadModule,
 ): Readonly<Record<string, ProtocolRow>> => {
-  const load = async (): Promise<unknown> => {
-    const found = findProtocols(await loadModule(resolve(path), process.cwd()));
-    if (found.length === 1) return found[0];
+  const [, path, exportName] = /^([^\s-]\S*\.[cm]?[jt]s)(?:#([\w$]+))?$/.exec(target) ?? [];
+  if (path === undefined) return {};
+  let loading: ReturnType<typeof loadFile> | undefined;
+  const loadFile = async (): Promise<{ protocol(): unknown; service?(): Service }> => {
+    const module = await loadModule(resolve(path), process.cwd());
+    const chosen = exportName === undefined ? module : { chosen: Reflect.get(module, exportName) };
+    const found = findProtocols(chosen);
+    if (found.length === 1) return { protocol: () => found[0] };
+    if (found.length === 0)
+      return (await import("./system-commands.ts")).readSystemFile(path, module, exportName);
     throw new SpecError(
       `${path} exports ${found.length} protocols; export exactly one, created with protocol()`,
     );
   };
-  return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path)
-    ? { [path]: { description: "a protocol of your own", load } }
-    : {};
+  const load = async () => (await (loading ??= loadFile())).protocol();
+  const service = async () => (await (loading ??= loadFile())).service?.();
+  return { [target]: { description: "a system or a protocol of your own", load, service } };
 };
 
 /**
@@ -249,7 +256,7 @@ export const installKit = async (
         typeof installRun
       >[2];
       if (verb === "run") installRun(running, name, protocol, onExit, fixed);
-      else installAsk(asking, name, service ? await service() : createService(protocol), onExit);
+      else installAsk(asking, name, (await service?.()) ?? createService(protocol), onExit);
     } else {
       running.command(name).description(description);
       asking.command(name).description(description);

@@ -15,6 +15,8 @@ export interface SessionStatus {
 export interface CoreStatus {
   /** The node's role in one word, such as leader, follower, replica, stopped or failed. */
   readonly role: string;
+  /** The version that runs, for a protocol that migrates the logs of earlier ones. */
+  readonly version?: number;
   /** How many entries or keys each peer lags behind, as far as this node knows. */
   readonly behind?: Readonly<Record<string, number>>;
   /** Other values that help an operator, such as the term or the number of keys. */

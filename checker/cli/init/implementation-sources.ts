@@ -60,6 +60,8 @@ export type PublicNameFinder = (file: string, name: string) => PublicName | unde
 /** The public names that an entry point does not take straight from the module that declares them. */
 const INDIRECT_EXPORTS: readonly (readonly [string, PublicName])[] = [
   ["zod#z", { entryPoint: "quorate/kit", name: "z" }],
+  ["impl/kit/start.ts#start", { entryPoint: "quorate/kit", name: "start" }],
+  ["impl/kit/client.ts#connect", { entryPoint: "quorate/kit", name: "connect" }],
   [
     "specs/language/instance.ts#ActionsOf",
     { entryPoint: "quorate/kit/mapping", name: "ActionsOf" },

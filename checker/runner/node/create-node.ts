@@ -5,8 +5,9 @@ import { requireSystem, type SystemDefinition } from "../../../specs/language/sy
 import type { Calls, Runnable } from "../../../specs/language/system/system-types.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { Untyped } from "../schema/schema.ts";
-import { MAX_REPLY_WAIT_MS, NodeCore, type NodeNames, type Output } from "./node-core.ts";
+import { MAX_REPLY_WAIT_MS, type NodeCore, type NodeNames, type Output } from "./node-core.ts";
 import { RecordWriter } from "./record-writer.ts";
+import { StoredNode } from "./stored-node.ts";
 import { WallTimers } from "./wall-timers.ts";
 
 export interface CreateNodeOptions {
@@ -129,16 +130,19 @@ class NodeDriver {
   constructor(system: SystemDefinition, options: CreateNodeOptions) {
     this.#system = system;
     this.#options = options;
-    this.core = new NodeCore(system, options.id, { names: options.names });
     if (typeof options.saved === "string")
       throw new RangeError(
         "saved: expected a list of lines, got one string. Split it into its lines.",
       );
     const saved = options.saved && [...options.saved];
+    const stored = new StoredNode(system, options.id, { names: options.names }, saved ?? []);
+    this.core = stored.core;
     requireGuarantees(system, this.core, options, saved);
-    this.#records = new RecordWriter(this.core);
-    this.#records.replay(saved ?? []);
-    this.#accept(this.core.start());
+    this.#records = new RecordWriter(stored, saved ?? []);
+    if (stored.warning !== undefined)
+      (options.onWarning ?? console.warn)(`${options.id}: ${stored.warning}`);
+    // A node without durable fields needs no storage, not even for the header of a log.
+    this.#accept(options.save === undefined ? this.core.start() : stored.start());
   }
 
   receive(json: unknown, from: string): boolean {

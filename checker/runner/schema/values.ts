@@ -112,6 +112,9 @@ export const isValueOf = (schema: Schema, value: Untyped): boolean =>
 export const canonicalize = (schema: Schema, value: Untyped): unknown => {
   if (isScalar(schema)) return canonicalizeScalar(schema, value);
   if (isCanonical(schema, value) || (value === null && schema.kind === "optional")) return value;
+  // A running node does not list the values of an optional counter or opaque value.
+  if (schema.kind === "optional" && isScalar(schema.of as Schema))
+    return canonicalize(schema.of as Schema, value);
   const interned = substitute("shapes" in schema ? schema.shapes : schema, intern(schema, value));
   getCanonicalValues(schema).add(interned);
   return interned;

@@ -12,7 +12,7 @@ import type { NodeEvent } from "./node-event.ts";
 
 /** The protocol's hooks for managing the space that its log takes. */
 export interface LogUpkeep<P extends Protocol>
-  extends Pick<LogOptions, "prepareRecord" | "findReplacements"> {
+  extends Pick<LogOptions, "prepareRecord" | "requireReadable" | "findReplacements"> {
   /** Returns the free bytes that the node needs until it has compacted its log. It may throw. */
   measureNeededSpace(state: P["state"]): number;
 }

@@ -57,6 +57,11 @@ export interface LogOptions extends LogOwner {
   /** Receives each record as it is read, and may change how it is held in memory. */
   prepareRecord?(record: Protocol["record"]): void;
   /**
+   * For records that name their own version: throws if this code cannot read them. It runs before
+   * anything is repaired, and decides in place of `version` and `opens`.
+   */
+  requireReadable?(records: readonly Protocol["record"][]): void;
+  /**
    * Returns small records, by position, to write in place of large ones that are no longer needed.
    * The log keeps the old ones if the disk has no room to make the change.
    */
@@ -78,6 +83,7 @@ const OPTION_NAMES = listOptionNames<LogOptions>({
   segmentBytes: true,
   aheadBytes: true,
   prepareRecord: true,
+  requireReadable: true,
   findReplacements: true,
 });
 
@@ -164,7 +170,7 @@ const openLocked = async <P extends Protocol>(
     identity,
     listing,
     options.reached?.(identity.incarnation),
-    options.prepareRecord,
+    options,
   );
   const { records, sealed, tail, torn, endsInZeros } = await replaceRecords(
     files,
@@ -229,7 +235,8 @@ const inspectDirectory = async (
   };
   const identity = await readIdentity(files, directory);
   if (identity) {
-    requireOwner(directory, identity, options);
+    const opens = options.requireReadable ? [identity.version] : options.opens;
+    requireOwner(directory, identity, { ...options, opens });
     if (options.initialise) throw alreadyInitialisedError(directory, identity);
   } else if (!options.initialise) throw notInitialisedError(directory, options, listing);
   rejectForeignFiles(directory, listing);

@@ -32,6 +32,12 @@ export interface RecoveredLog {
   readonly endsInZeros?: boolean;
 }
 
+/** `LogOptions` in open-log.ts documents them. */
+interface RecordHooks {
+  readonly prepareRecord?: (record: never) => void;
+  readonly requireReadable?: (records: never) => void;
+}
+
 /** `reached` is the record up to which this log is known to have been durable. */
 export const recover = async (
   files: Files,
@@ -39,7 +45,7 @@ export const recover = async (
   identity: LogIdentity,
   listing: DirectoryListing,
   reached: Lsn = 0,
-  prepareRecord?: (record: never) => void,
+  { prepareRecord, requireReadable }: RecordHooks = {},
 ): Promise<RecoveredLog> => {
   // A directory entry that is visible may not be durable yet.
   await files.syncFolder(directory);
@@ -50,6 +56,7 @@ export const recover = async (
       prepareRecord?.(record as never);
       records.push(record);
     }
+  requireReadable?.(records as never);
   const { bytes, header, contents } = loaded as LoadedSegment;
   const sealed = listing.segments.slice(0, -1);
   const last = listing.segments[sealed.length];
