@@ -61,3 +61,10 @@ export const replaceMapLiterals = (type: any, input: any): any => {
     .map((name) => [name, replaceMapLiterals(type.fields[name], input[name])]);
   return replaced.every(([name, field]) => field === input[name]) ? input : Object.fromEntries(replaced);
 };
+
+/** Returns a value of the state as `init` would give it, where a map is a function of its key. */
+export const toInitialForm = (type: any, value: any): any => {
+  if (type.kind === "map") return (key: string) => toInitialForm(type.values, value[key]);
+  if (type.kind !== "record") return value;
+  return Object.fromEntries(Object.entries(type.fields).map(([name, field]) => [name, toInitialForm(field, value[name])]));
+};

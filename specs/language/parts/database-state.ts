@@ -95,15 +95,6 @@ export const clearRows = ({ tables }: DatabaseConfig, rowSet: Untyped): void => 
   for (const table of Object.keys(tables)) rowSet[table].clear();
 };
 
-/** Returns a row as `init` would give it, where a map is a function of its key. */
-export const toInitialForm = (type: Untyped, row: any): any => {
-  if (type.kind === "map") return (key: string) => toInitialForm(type.values, row[key]);
-  if (type.kind !== "record") return row;
-  return Object.fromEntries(
-    Object.entries<Untyped>(type.fields).map(([name, field]) => [name, toInitialForm(field, row[name])]),
-  );
-};
-
 const copyMap = (type: any, map: any): object => {
   const copy: any = isStoredAsArray(type) ? [] : {};
   for (const key of Object.keys(map)) copy[key] = copyRow(type.values, map[key]);

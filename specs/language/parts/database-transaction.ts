@@ -1,12 +1,13 @@
 // The statements of one client of a database.
 import { copyLiteral } from "../copy-literal.ts";
+import { toInitialForm } from "../map-literal.ts";
 import { suggestion } from "../nearest.ts";
 import type { Client } from "../part.ts";
 import { INTERNAL } from "../process-metadata.ts";
 import { initialise } from "../processes/fault.ts";
 import type { Untyped } from "../processes/process-context.ts";
 import { StepError } from "../processes/step-error.ts";
-import { clearRows, copyRow, type DatabaseConfig, isOptionalTable, type RowId, toInitialForm } from "./database-state.ts";
+import { clearRows, copyRow, type DatabaseConfig, isOptionalTable, type RowId } from "./database-state.ts";
 import { SerializationGraph } from "./serialization-graph.ts";
 
 const LOCKING_STATEMENTS = ["selectForUpdate", "update", "insert"];
