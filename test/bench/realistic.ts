@@ -16,6 +16,7 @@ export const readSpecs = (): Record<string, string> => {
     "realistic.specs.ts",
     "long.specs.ts",
     "logs.specs.ts",
+    "systems.specs.ts",
     "credit-holds.ts",
     ...["realistic", "logs"].flatMap(listModels),
   ];

@@ -29,6 +29,7 @@ import { benchServices } from "./services/run.ts";
 import { benchSimulator } from "./simulated.ts";
 import { benchSlowPaths } from "./slow-paths.ts";
 import { benchStartup } from "./startup.ts";
+import { benchSystems } from "./systems.ts";
 import { abbreviate, formatTable } from "./table.ts";
 import { formatStartupTarget, formatTargets } from "./targets.ts";
 
@@ -83,6 +84,8 @@ if (values.only === "elections") process.exit();
 if (values.only === "cores" || values.only === "")
   console.log(`${benchCores(runs, getRelease())}\n`);
 if (values.only === "cores") process.exit();
+if (values.only === "systems" || values.only === "") console.log(`${benchSystems(runs)}\n`);
+if (values.only === "systems") process.exit();
 const [benchmark, selectedRows = ""] = values.only.split("/");
 if (benchmark === "logs" || values.only === "")
   console.log(`${benchLogs(runs, getRelease(), selectedRows)}\n`);
