@@ -132,7 +132,9 @@ class ActionWriter {
     }
     let list = messages;
     if (source.kind === "from") {
-      const offered = toOwnArray(out, this.#call(constant(removeIdentityCheck(source.from))));
+      const result = this.#call(constant(removeIdentityCheck(source.from)));
+      const isCopy = result.kind === "computed" && result.isTemporary;
+      const offered = isCopy ? result : toOwnArray(out, result);
       list = out.save(`${out.refer(createArgumentSorter(source.of))}(${offered.code})`);
     }
     out.openLoop(`for (let ${i} = 0; ${i} < ${list}.length; ${i}++)`);

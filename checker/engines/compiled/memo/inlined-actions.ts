@@ -102,7 +102,7 @@ export class InlinedActions {
    * for. So such an action keeps its memo while the audit looks for equal rows in its new paths.
    */
   #mayConfuseRows(action: number, { branches }: InlinedAction): boolean {
-    if (!branches?.usesIdentity || !this.#shared.takesSamples) return false;
+    if (!branches.usesIdentity || !this.#shared.takesSamples) return false;
     return getAudit(this.#model).searchesRows(this.#model.actions[action]);
   }
 

@@ -9,7 +9,7 @@ export interface InlinedFunction {
   /** How many runs were left to the spec's own functions. */
   readonly bails: number;
   /** A run sets the flag if it enters a branch that has seldom run. The caller clears it. */
-  readonly branches?: {
+  readonly branches: {
     isSampleDue: boolean;
     /** Whether some run has found or stored an object by its identity. */
     readonly usesIdentity: boolean;

@@ -9,6 +9,7 @@ import { refuse } from "./refusals.ts";
 import {
   type Computed,
   isPrimitiveConstant,
+  isPrimitiveValue,
   isStatic,
   type StatePart,
   type Value,
@@ -99,6 +100,8 @@ export const assignChild = (
   const child = locateChild(out, part, position);
   const { place, index } = child;
   if (place.kind === "value") return writeCell(out, child, "0", value);
+  // A wrapper may have this in a branch that never runs, which must not count as a replacement.
+  if (isPrimitiveValue(value)) refuse("a list, a set, a map or a record is assigned a primitive");
   // In `s.jobs = s.jobs.filter(...)`, the rows stay editable. `OpenRows` notes the other elements.
   const keepsRows = place.kind === "list" && out.findOpenRows(place) && value.kind === "computed";
   const code = keepsRows ? value.code : out.toStored(value);

@@ -4,6 +4,7 @@
 import { copyLiteral } from "../../../../specs/language/copy-literal.ts";
 import { equal } from "../../../../specs/language/equal.ts";
 import { explain } from "../../../../specs/language/explain.ts";
+import { ignorePromise } from "../../../../specs/language/synchronous.ts";
 import { isNullish, toCondition } from "../emit/branches.ts";
 import type { Emitter } from "../emit/emitter.ts";
 import { toIndex, toNamed } from "../emit/objects.ts";
@@ -124,6 +125,17 @@ const callFromEntries: BuiltIn = (out, [entries = UNDEFINED]) => {
     : out.compute(`createRecord(${toOwnArray(out, entries).code})`, "object");
 };
 
+/** A promise has a method, and the objects that exist at run time have none. */
+const callIgnorePromise: BuiltIn = (_, [value = UNDEFINED]) => {
+  const mayHaveMethod =
+    value.kind === "literal"
+      ? value.fields.has("then")
+      : value.kind === "proxy" || value.kind === "constant";
+  return mayHaveMethod && !isPrimitiveValue(value)
+    ? refuse("it may return a promise")
+    : constant(false);
+};
+
 const BUILT_INS = new Map<unknown, BuiltIn>([
   ...PURE_FUNCTIONS.map((fn) => [fn, callPure(fn)] as const),
   [Boolean, (out, [value = UNDEFINED]) => out.compute(`!!${toCondition(out, value)}`, "boolean")],
@@ -151,6 +163,7 @@ const BUILT_INS = new Map<unknown, BuiltIn>([
     copyLiteral,
     (out, [value = UNDEFINED]) => out.compute(`${out.refer(copyValue)}(${out.toCode(value)})`),
   ],
+  [ignorePromise, callIgnorePromise],
   // Nobody listens to explanations during a search.
   [explain, () => UNDEFINED],
 ]);

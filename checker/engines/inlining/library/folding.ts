@@ -44,6 +44,7 @@ export const findKnownList = (value: Value): Literal | undefined => {
 const maySelectCode = (item: Value | undefined): boolean => {
   if (item?.kind === "literal") return item.isArray && maySelectCode(item.fields.get("0"));
   if (item?.kind !== "constant") return false;
+  if (isPlainArray(item.value)) return item.value.some((part) => typeof part === "function");
   return typeof item.value === "string" || findConstantRecord(item) !== undefined;
 };
 

@@ -6,7 +6,7 @@ import type { Emitter } from "../emit/emitter.ts";
 import { findListChoice, includesChoice } from "../emit/list-choices.ts";
 import { createArray, pushItem, toNamed } from "../emit/objects.ts";
 import { findPackedSet, hasPackedMember } from "../emit/packed-values.ts";
-import { tabulate } from "../emit/ranks.ts";
+import { findSmallDomain, tabulate } from "../emit/ranks.ts";
 import { refuse } from "../emit/refusals.ts";
 import {
   type Computed,
@@ -21,7 +21,7 @@ import { METHODS, MUTATORS } from "../runtime/methods.ts";
 import { isPlainArray } from "../runtime/twins.ts";
 import { callWithCallback, emitSort, takesCallback } from "./callbacks.ts";
 import { callCollectionMethod } from "./collection-methods.ts";
-import { foldMethod } from "./folding.ts";
+import { findKnownList, foldMethod } from "./folding.ts";
 import { callListMethod } from "./list-methods.ts";
 import { forEachItem, toOwnArray } from "./loops.ts";
 import { callMapMethod } from "./map-methods.ts";
@@ -54,6 +54,17 @@ const callPartMethod = (
     : callMapMethod(out, part, name, args);
 };
 
+/** A longer list is searched by `includes` itself. */
+const MAX_COMPARED_NAMES = 8;
+
+/** Returns the items of a short list of known strings. */
+const findFewNames = (list: Value): unknown[] | undefined => {
+  const items = findKnownList(list)?.fields;
+  if (items === undefined || items.size > MAX_COMPARED_NAMES) return undefined;
+  const names = Array.from(items.values(), (item) => item.kind === "constant" && item.value);
+  return names.every((one) => typeof one === "string") ? names : undefined;
+};
+
 /** `has` and `includes`, where they need no call. */
 const testMembership = (
   out: Emitter,
@@ -62,7 +73,14 @@ const testMembership = (
   args: readonly Value[],
 ): Value | undefined => {
   const [sought] = args;
-  if (args.length !== 1 || !isPrimitiveValue(sought)) return undefined;
+  if (args.length !== 1) return undefined;
+  const names = name === "includes" ? findFewNames(target) : undefined;
+  // In `types.includes(m.type)`, it does not matter whether the sought value is an object.
+  if (names !== undefined && sought.kind === "computed" && !findSmallDomain(sought)) {
+    const tests = names.map((one) => `${sought.code} === ${JSON.stringify(one)}`);
+    return out.compute(tests.join(" || ") || "false", "boolean");
+  }
+  if (!isPrimitiveValue(sought)) return undefined;
   const set = name === "has" ? findPackedSet(out, target) : undefined;
   if (set !== undefined) return hasPackedMember(out, set, sought);
   if (name !== "includes") return undefined;

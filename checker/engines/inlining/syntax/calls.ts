@@ -174,13 +174,20 @@ export const evaluateChain = (out: Evaluator, root: Untyped, scope: Scope): Valu
     const value = evaluateLink(node);
     const isMissing = isOptional && isNullish(out, value);
     if (isMissing === false) return value;
+    if (isMissing === true) throw join;
     out.emit(`if (${isMissing}) {`);
     join.add(UNDEFINED);
     out.emit(`break ${label}; }`);
     return value;
   };
   out.emit(`${label}: {`);
-  join.add(link(root));
+  try {
+    join.add(link(root));
+  } catch (error) {
+    // A link that is known to be missing ends the chain while compiling.
+    if (error !== join) throw error;
+    join.add(UNDEFINED);
+  }
   out.emit("}");
   return join.end();
 };

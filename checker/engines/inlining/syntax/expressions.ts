@@ -5,7 +5,7 @@ import type { Untyped } from "../../../runner/schema/schema.ts";
 import { choose, toCondition } from "../emit/branches.ts";
 import { isUnnamed, toNamed } from "../emit/objects.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";
-import { constant, type Scope, UNKNOWN, type Value } from "../emit/values.ts";
+import { constant, isPrimitiveConstant, type Scope, UNKNOWN, type Value } from "../emit/values.ts";
 import { construct } from "../library/built-ins.ts";
 import { countMatches } from "../library/callbacks.ts";
 import { readMember } from "../library/members.ts";
@@ -27,14 +27,17 @@ const evaluateTemplate = (
   { quasis, expressions }: Untyped,
   scope: Scope,
 ): Value => {
-  const parts = [JSON.stringify(quasis[0].value.cooked)];
+  let text: Value = constant(quasis[0].value.cooked);
   for (const [i, expression] of expressions.entries()) {
-    const text = out.save(`String(${out.toCode(out.evaluate(expression, scope))})`);
-    parts.push(text, JSON.stringify(quasis[i + 1].value.cooked));
+    const value = out.evaluate(expression, scope);
+    // A name that is put together from constants can still choose a field.
+    const part = isPrimitiveConstant(value)
+      ? value
+      : out.compute(`String(${out.toCode(value)})`, "primitive");
+    text = applyBinary(out, "+", text, part);
+    text = applyBinary(out, "+", text, constant(quasis[i + 1].value.cooked));
   }
-  return parts.length === 1
-    ? constant(quasis[0].value.cooked)
-    : out.compute(parts.join(" + "), "primitive");
+  return text;
 };
 
 const evaluateUpdate = (out: Evaluator, node: Untyped, scope: Scope): Value => {

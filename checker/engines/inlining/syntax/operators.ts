@@ -87,6 +87,7 @@ export const applyUnary = (out: Emitter, operator: string, value: Value): Value 
     return typeof test === "boolean" ? constant(!test) : out.compute(`!${test}`, "boolean");
   }
   if (operator === "typeof" && value.kind === "constant") return constant(typeof value.value);
+  if (operator === "typeof" && value.kind === "literal") return constant("object");
   if (operator === "-" && value.kind === "constant" && typeof value.value === "number")
     return constant(-value.value);
   return out.compute(`${operator} ${out.toCode(value)}`, "primitive");

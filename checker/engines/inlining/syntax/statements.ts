@@ -5,7 +5,14 @@ import { type Join, toCondition } from "../emit/branches.ts";
 import type { Code } from "../emit/code-writer.ts";
 import { refuse, refuseSyntax } from "../emit/refusals.ts";
 import type { Value } from "../emit/values.ts";
-import { isPrimitiveConstant, type Scope, UNDEFINED } from "../emit/values.ts";
+import {
+  constant,
+  isPrimitiveConstant,
+  type Scope,
+  toArrayLiteral,
+  UNDEFINED,
+} from "../emit/values.ts";
+import { findConstantRecord } from "../library/folding.ts";
 import { forEachItem } from "../library/loops.ts";
 import { evaluateIterable } from "./calls.ts";
 import type { Evaluator } from "./evaluator.ts";
@@ -89,7 +96,8 @@ const dispatchStatement = (out: Evaluator, node: Untyped, context: Context): boo
     case "WhileStatement":
       return runLoop(out, node, context);
     case "ForOfStatement":
-      return runForOf(out, node, context);
+    case "ForInStatement":
+      return runForEach(out, node, context);
     default:
       return refuseSyntax(node);
   }
@@ -214,10 +222,20 @@ const runLoop = (
   return false;
 };
 
-const runForOf = (out: Evaluator, node: Untyped, context: Context): boolean => {
+/** Lists the keys that `for...in` goes through. */
+const listConstantKeys = (object: Value): Value => {
+  const record = findConstantRecord(object) ?? refuse("for...in is given no constant");
+  return toArrayLiteral(Object.keys(record).map(constant));
+};
+
+const runForEach = (out: Evaluator, node: Untyped, context: Context): boolean => {
   const { left, right, body } = node;
   if (node.await || left.type !== "VariableDeclaration") refuse("a loop declares no variable");
-  const iterable = evaluateIterable(out, right, enterBlock([left], context.scope));
+  const outer = enterBlock([left], context.scope);
+  const iterable =
+    node.type === "ForInStatement"
+      ? listConstantKeys(out.evaluate(right, outer))
+      : evaluateIterable(out, right, outer);
   forEachItem(out, iterable, "for", ({ item, label }) => {
     const scope = enterBlock([left], context.scope);
     bindPattern(out, left.declarations[0].id, item, scope, toBinding(left));

@@ -3,7 +3,7 @@
 import * as language from "../../../../specs/language/index.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 
-type Pick = <T>(items: readonly T[]) => T;
+export type Pick = <T>(items: readonly T[]) => T;
 
 /** A local or a part, with what steps may do with it. In the code, `#` stands for any small number. */
 interface Feature {
@@ -206,7 +206,8 @@ const writeCrashingSpec = (below: (limit: number) => number, pick: Pick): string
     });`;
 };
 
-const generate = (seed: number, write: typeof writeProgram) => {
+/** `write` returns the body of a function that builds a spec. */
+export const generate = (seed: number, write: typeof writeProgram) => {
   const below = seededRandom(seed);
   const pick: Pick = (items) => items[below(items.length)];
   const source = write(below, pick).replaceAll("#", () => String(below(3)));

@@ -231,6 +231,12 @@ export const READS: Rules = {
     ((m) => Object.hasOwn(RULES, m?.type) && RULES[m.type](m.n) > m.row.n)({ type: "double", n: «I», row: «R» })
     (() => { const own = { n: «I», rows: [«R», { n: 1 }] }; return own.rows[0].n + own.rows[1].n > own.n; })()
     (() => { const own = { n: «I» }; const same = «B» ? own : { ...own }; return same === own; })()
+    ["P", "idle"].includes(«B» ? «M».type : «B» ? «R» : «Q»)
+    (() => { for (const name in LIMITS) { if («B») continue; if (s.totals[name] > «I») return true; } return false; })()
+    typeof { n: «I» } === typeof «R» && !ignorePromise(«B» ? «R» : «I») && !ignorePromise({ n: «I» })
+    Object.entries(RULES).every(([name, rule]) => rule(«I») > name.length) || TESTS.some(([name, holds]) => holds(s[name]))
+    s[\`\${"cou"}nt\`] > «I» && \`\${1}\${null}\` === "1null"
+    (RULES.triple?.(«I») ?? RULES.triple?.rows[«I»].n ?? «I») > 1
     Object.keys(RULES).map((name, i) => RULES[name](«I») + i)[0] > «I»
     Object.keys(LIMITS).filter((name) => name !== "busy").map((name) => s.totals[name]).includes(«I»)
     Object.keys(LIMITS).filter((name, i, all) => s.totals[name] > i || all.length < «I»).includes(«Q»)

@@ -27,6 +27,7 @@ import {
   unordered,
   variants,
 } from "../../../../specs/language/index.ts";
+import { ignorePromise } from "../../../../specs/language/synchronous.ts";
 
 const K = range(0, 2);
 const Node = ids("node", 2);
@@ -65,6 +66,7 @@ const HELPERS = {
   copyLiteral,
   equal,
   explain,
+  ignorePromise,
   /** A proxy like the `me` of a step. It rejects assignments to `key`. */
   viewOf: (object: Untyped) =>
     new Proxy(
@@ -84,6 +86,7 @@ const HELPERS = {
   WEIGHTS: new Map([0, 1, 2].map((key) => [key, 3 - key])),
   LIMITS: { idle: 0, busy: 1, done: 3 },
   RULES: { double: (n: number) => 2 * n },
+  TESTS: Object.entries({ count: (n: number) => n > 1, flag: (flag: boolean) => flag }),
   lastOf: (log: Untyped) => (log.length === 0 ? 0 : log[log.length - 1].n),
   isPrefix: (a: Untyped, b: Untyped) => a.every((row: Untyped, i: number) => equal(row, b[i])),
   sumBy: (items: Untyped, weigh: Untyped) => {

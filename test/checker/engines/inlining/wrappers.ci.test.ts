@@ -24,6 +24,7 @@ import {
 } from "../compiled/summary.ts";
 import { INLINED } from "./inlined-search.ts";
 import { generateCrashingSpec, generateProgram } from "./random-programs.ts";
+import { generateSystem } from "./random-systems.ts";
 
 const LIMITS = { ...UNLIMITED, states: 150 };
 
@@ -47,6 +48,7 @@ const expectSameSearch = (target: Untyped, source?: string) => {
 test.for([
   ["programs with locals, choices, jumps, crashes and parts", generateProgram, 30],
   ["specs with running and the ready-made faults", generateCrashingSpec, 8],
+  ["systems with messages, timers, rows and replies", generateSystem, 6],
 ] as const)(
   "generated %s are inlined, and give the reference engine's result",
   ([, generate, count]) => {
