@@ -36,7 +36,8 @@ export const describeFairnessAdvice = (
 ): FairnessAdvice[] => {
   // Only an infinite run has this field.
   if (why.sufficient === undefined) return [];
-  if (spec !== undefined && findSystem(spec) !== undefined) return describeLoopOfSystem(why, spec);
+  if (spec !== undefined && findSystem(spec) !== undefined)
+    return describeLoopOfSystem(why, spec, property);
   if (why.needsFullNetwork) return [...describeFullNetworks(why), ...describeHowToDecide(remedies)];
   if (why.outrunTimers) return [...describeFullNetworks(why), ...describeOutrunTimers(why)];
   const starvation = describeStarvation(why, spec);
@@ -55,7 +56,11 @@ export const describeFairnessAdvice = (
 };
 
 /** The author of a system declares no fairness, so this only says what keeps the loop going. */
-const describeLoopOfSystem = (why: ViolationExplanation, spec: AnySpec): FairnessAdvice[] => {
+const describeLoopOfSystem = (
+  why: ViolationExplanation,
+  spec: AnySpec,
+  property = "",
+): FairnessAdvice[] => {
   const { needsFullNetwork, dropped = [], sufficient = [], together, finitelyOften } = why;
   const racing = (finitelyOften ? (finitelyOften.fairness ?? []) : (together ?? sufficient))
     .filter(({ fairness }) => fairness === "strong")
@@ -72,6 +77,8 @@ const describeLoopOfSystem = (why: ViolationExplanation, spec: AnySpec): Fairnes
       createRemark(
         `other steps keep getting ahead of ${racing.join(" and ")}. If nothing ends that race, such as a queue, the bug is starvation`,
       ),
+    "until" in (spec.liveness?.[property] ?? {}) &&
+      createRemark("if a caller may wait forever by design, give the request mayNeverReply: true"),
   ];
   return remarks.flatMap((one) => (one ? createRemark(rewordForSystem(one.summary, spec)) : []));
 };

@@ -40,10 +40,10 @@ const NO_FIELDS = { [INTERNAL]: oneOf("none") };
 export const compileSystem = (system: SystemDefinition, claims: Untyped): Untyped => {
   const { name, kinds, faults } = system;
   rejectUnknownMembers(`${name}.spec`, claims, CLAIMS);
-  const { faults: _, history: remembered = [], ...properties } = claims;
+  const { faults: _, history: _listed, ...properties } = claims;
   const types = new ModelTypes();
   const network = Object.keys(system.messages).length > 0 ? buildNetwork(system, types) : undefined;
-  const history = buildHistory(system, types, remembered, claims[KEEPS_LONG_HISTORY] === true);
+  const history = buildHistory(system, types, claims);
   const held = listHeldRequests(system, types, history, claims[KEEPS_LONG_HISTORY] === true);
   const replyGoals = buildReplyGoals(system, held);
   rejectTakenGoals(name, replyGoals, properties);
@@ -87,7 +87,12 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
     ...properties,
     ...excuseWrongCounts(history, properties),
     ...(compilation.hasGoals && { liveness }),
-    hidden: [...(properties.hidden ?? []), ...timerFields, ...placeholders, ...(remembered.length > 0 ? ["uncounted"] : [])],
+    hidden: [
+      ...(properties.hidden ?? []),
+      ...timerFields,
+      ...placeholders,
+      ...(ghosts.some(([key]) => key === "uncounted") ? ["uncounted"] : []),
+    ],
   });
   return {
     ...compiled,
