@@ -39,7 +39,6 @@ export const describeFairnessAdvice = (
   if (spec !== undefined && findSystem(spec) !== undefined)
     return describeLoopOfSystem(why, spec, property);
   if (why.needsFullNetwork) return [...describeFullNetworks(why), ...describeHowToDecide(remedies)];
-  if (why.outrunTimers) return [...describeFullNetworks(why), ...describeOutrunTimers(why)];
   const starvation = describeStarvation(why, spec);
   const advice =
     spec !== undefined && assumesNothing(spec)
@@ -72,7 +71,8 @@ const describeLoopOfSystem = (
       ),
     describeNeededFaults(why),
     ...describeEnabledRequests(why),
-    ...(describeStarvation(why, spec) ?? [describeAwaitedSteps(why, spec)]),
+    ...(describeStarvation(why, spec) ??
+      (why.outrunTimers ? [] : [describeAwaitedSteps(why, spec)])),
     racing.length > 0 &&
       createRemark(
         `other steps keep getting ahead of ${racing.join(" and ")}. If nothing ends that race, such as a queue, the bug is starvation`,
@@ -80,7 +80,10 @@ const describeLoopOfSystem = (
     "until" in (spec.liveness?.[property] ?? {}) &&
       createRemark("if a caller may wait forever by design, give the request mayNeverReply: true"),
   ];
-  return remarks.flatMap((one) => (one ? createRemark(rewordForSystem(one.summary, spec)) : []));
+  return [
+    ...describeOutrunTimers(why),
+    ...remarks.flatMap((one) => (one ? createRemark(rewordForSystem(one.summary, spec)) : [])),
+  ];
 };
 
 /** Returns the source of a value of a choice. An id is a name in a trace, but a number in a spec. */

@@ -1,6 +1,6 @@
 // Words the passing of time in a trace: ticks in a row, loops that take time, and stopped clocks.
 import type { AnySpec } from "../../specs/language/index.ts";
-import { hasAbsoluteClock } from "../../specs/language/types/instant.ts";
+import { countsMilliseconds, hasAbsoluteClock } from "../../specs/language/types/instant.ts";
 import { isClock } from "../model/definition/fairness.ts";
 import { isRequest } from "../model/definition/roles.ts";
 import { TIME_CAN_PASS } from "../model/definition/time-property.ts";
@@ -56,7 +56,8 @@ export const formatLoopDuration = (
 ): string | undefined => {
   if (loop === undefined || !hasAbsoluteClock(spec)) return undefined;
   const ticks = Number(steps.at(-1)!.state.now) - Number(steps[loop].state.now);
-  return ticks > 0 ? formatCount(ticks, "tick") : undefined;
+  if (ticks <= 0) return undefined;
+  return countsMilliseconds(spec) ? `${ticks} ms` : formatCount(ticks, "tick");
 };
 
 /** A guard such as `now < 8` ends the search, but also every wait for a later deadline. */

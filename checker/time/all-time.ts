@@ -8,6 +8,7 @@
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { getTickSize } from "../../specs/language/types/instant.ts";
 import { realClock } from "../platform/runtime.ts";
 import type { Result, Trace } from "../result.ts";
 import { withCountersOf } from "../trace/beyond-counters.ts";
@@ -26,9 +27,13 @@ type Outcome = Pick<Result, "merged" | "message" | "seconds"> & {
 const MIN_LIMIT_SECONDS = 0.001;
 
 /** Returns the memory for the next attempt, if the error states a need that can be met. */
-const meetNeed = (memory: TimeMemory, message: string | undefined): TimeMemory | undefined => {
+const meetNeed = (
+  { spec }: AnyInstance,
+  memory: TimeMemory,
+  message: string | undefined,
+): TimeMemory | undefined => {
   const need = findNeed(message);
-  return need && growMemory(memory, need);
+  return need && growMemory(memory, need, getTickSize(spec));
 };
 
 /** Runs an attempt that throws its need, until it has enough memory. */
@@ -43,7 +48,7 @@ const withEnoughMemory = <T>(
       return attempt(createRelativeInstance(instance, memory, mayMerge));
     } catch (error) {
       if (!(error instanceof Error) || findNeed(error.message) === undefined) throw error;
-      const grown = meetNeed(memory, error.message);
+      const grown = meetNeed(instance, memory, error.message);
       if (grown === undefined) throw new SpecError(removeNeed(error.message));
       memory = grown;
     }
@@ -67,7 +72,7 @@ export const searchForAllTime = async <R extends Outcome>(
     const spentSeconds = Math.max(0, Math.min(getSeconds(), limitSeconds - MIN_LIMIT_SECONDS));
     const result = await search(relative, spentSeconds);
     const caught = findCaughtError(relative, result);
-    const grown = meetNeed(relative.memory, caught ?? result.message);
+    const grown = meetNeed(instance, relative.memory, caught ?? result.message);
     // A merged state may be one that no run reaches, as when a message extends a lease again and
     // again. So unless merging has helped, the exact search alone decides what is needed.
     const hasMergingHelped = result.merged !== undefined && grown !== undefined;
@@ -128,6 +133,6 @@ export const confirmForAllTime = <T extends { readonly message: string }>(
 ): T =>
   withEnoughMemory(instance, {}, (relative) => {
     const result = confirm(toRelativeTrace(instance, relative, trace), relative);
-    if (meetNeed(relative.memory, result.message)) throw new SpecError(result.message);
+    if (meetNeed(instance, relative.memory, result.message)) throw new SpecError(result.message);
     return { ...result, message: removeNeed(result.message) };
   });

@@ -9,6 +9,8 @@
 // their order, as ranks. With `oldAt: 4`, the newest is stored as -4, the next as -5, and so on.
 // Each field counts from its own `oldAt`, so if `until` has `oldAt: 1`, then `seenAt + 3` can be
 // compared with `until` at any age.
+//
+// The instants of a system are milliseconds, and one tick moves its clock by many. Its limits grow with that *tick size*.
 import { StepError } from "../../specs/language/processes/step-error.ts";
 
 export interface FieldMemory {
@@ -54,8 +56,8 @@ const NEED_IN_MESSAGE = / \[needs (\{.*?\})\]/;
 
 /** Its message is what the author reads if the need cannot be met. */
 export class NeedError extends StepError {
-  constructor(need: Need, subject: string) {
-    super(`${subject} ${describeUnmetNeed(need)} [needs ${JSON.stringify(need)}]`);
+  constructor(need: Need, subject: string, tickSize: number) {
+    super(`${subject} ${describeUnmetNeed(need, tickSize)} [needs ${JSON.stringify(need)}]`);
   }
 }
 
@@ -66,25 +68,43 @@ export const findNeed = (message = ""): Need | undefined => {
 
 export const removeNeed = (message: string): string => message.replace(NEED_IN_MESSAGE, "");
 
-const describeUnmetNeed = (need: Need): string => {
+const describeUnmetNeed = (need: Need, tickSize: number): string => {
+  const [limit, advice] =
+    tickSize === 1
+      ? [`${MAX_DISTANCE_TICKS} ticks`, "a tick stand for a longer time"]
+      : [
+          `${MAX_DISTANCE_TICKS} steps of ${tickSize} ms`,
+          "the clock take larger steps, by rounding skewMs and maxPauseMs up",
+        ];
   if (need.kind === "ahead")
-    return `puts ${need.field} more than ${MAX_DISTANCE_TICKS} ticks after now. If steps keep moving it on, count from now instead. Otherwise let a tick stand for a longer time.`;
+    return `puts ${need.field} more than ${limit} after now. If steps keep moving it on, count from now instead. Otherwise let ${advice}.`;
   if (need.kind === "order")
     return `needs the distance between ${need.field} and ${need.other === need.field ? "another one" : need.other}, although both may be long past. Compare them when the later one is now, and store the answer.`;
-  return need.ticks > MAX_DISTANCE_TICKS / 2
-    ? `needs the age of ${need.field} beyond ${MAX_DISTANCE_TICKS} ticks. Let a tick stand for a longer time.`
+  return need.ticks > (MAX_DISTANCE_TICKS * tickSize) / 2
+    ? `needs the age of ${need.field} beyond ${limit}. Let ${advice}.`
     : `needs the exact age of ${need.field}, however old that is. Compare an age with a limit, or cap it with Math.min. Count a new deadline from now.`;
 };
 
 /** Returns a memory that meets the need, or undefined if none seems to. */
-export const growMemory = (memory: TimeMemory, need: Need): TimeMemory | undefined => {
+export const growMemory = (
+  memory: TimeMemory,
+  need: Need,
+  tickSize: number,
+): TimeMemory | undefined => {
+  const maxDistance = MAX_DISTANCE_TICKS * tickSize;
+  const grown = meetNeed(memory, need, tickSize);
+  const isNear = (name: string) => getFieldMemory(grown!, name).oldAt <= maxDistance;
+  return grown && Object.keys(grown).every(isNear) ? grown : undefined;
+};
+
+const meetNeed = (memory: TimeMemory, need: Need, tickSize: number): TimeMemory | undefined => {
   const own = getFieldMemory(memory, need.field);
   if (need.kind === "ahead") {
-    const ahead = Math.min(2 * need.ticks, MAX_DISTANCE_TICKS);
+    const ahead = Math.min(2 * need.ticks, MAX_DISTANCE_TICKS * tickSize);
     return need.ticks > ahead ? undefined : { ...memory, [need.field]: { ...own, ahead } };
   }
   if (need.kind === "age") {
-    const least = 2 ** (own.raises - EXACT_RAISES);
+    const least = 2 ** (own.raises - EXACT_RAISES) * (own.raises < EXACT_RAISES ? 1 : tickSize);
     return raise(memory, need.field, Math.ceil(Math.max(need.ticks, least)), 1);
   }
   const other = getFieldMemory(memory, need.other);
@@ -119,7 +139,7 @@ const raise = (
       oldAt: before.oldAt + ticks,
       raises: before.raises + (name === field ? raises : 0),
     };
-    if (grown[name].oldAt > MAX_DISTANCE_TICKS || grown[name].raises > MAX_RAISES) return undefined;
+    if (grown[name].raises > MAX_RAISES) return undefined;
   }
   return grown;
 };

@@ -4,8 +4,8 @@ import { mapValues } from "../../specs/language/generated.ts";
 import { getRole } from "../../specs/language/process-metadata.ts";
 import { isReadByField, markReadByField } from "../../specs/language/read-by-field.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { optional, range } from "../../specs/language/types/domain.ts";
-import { hasInstants } from "../../specs/language/types/instant.ts";
+import { createDomain, optional, range } from "../../specs/language/types/domain.ts";
+import { getTickSize, hasInstants } from "../../specs/language/types/instant.ts";
 import { isStoredAsArray } from "../../specs/language/types/map-type.ts";
 import { isStandIn } from "../model/state/stand-ins.ts";
 import { memoizeByObject } from "../runner/schema/memoize.ts";
@@ -18,6 +18,8 @@ export interface TimeField {
   readonly oldAt: number;
   readonly ahead: number;
   readonly line: string | undefined;
+  /** How far one tick moves the clock. An instant that is not old is a multiple of it. */
+  readonly tickSize: number;
 }
 
 export const CLOCK = "now";
@@ -35,13 +37,24 @@ export const isTimed: (type: Untyped) => boolean = memoizeByObject(
 /** Returns the variables of the finite spec, as the fields of a record. */
 export const createRelativeState = (spec: Untyped, memory: TimeMemory): Untyped => {
   const maxRank = countInstants({ fields: spec.state });
+  const tickSize = getTickSize(spec);
   const fields = replaceInstants(spec, (path) => {
     const name = nameField(spec, path);
     const { oldAt, ahead, line } = getFieldMemory(memory, name);
-    const timeField: TimeField = { name, oldAt, ahead, line };
-    return { ...range(0 - oldAt - (line === undefined ? 0 : maxRank), ahead), timeField };
+    const timeField: TimeField = { name, oldAt, ahead: Math.max(ahead, tickSize), line, tickSize };
+    return { ...createTimeDomain(timeField, line === undefined ? 0 : maxRank), timeField };
   });
   return { kind: "record", fields };
+};
+
+/** With a large tick, most numbers of the range never occur, and would only take space. */
+const createTimeDomain = ({ oldAt, ahead, tickSize }: TimeField, maxRank: number): object => {
+  const least = 0 - oldAt - maxRank;
+  if (tickSize === 1) return range(least, ahead);
+  const values = Array.from({ length: maxRank + 1 }, (_, i) => least + i);
+  for (let tick = Math.floor(-oldAt / tickSize) + 1; tick * tickSize <= ahead; tick++)
+    values.push(tick * tickSize);
+  return createDomain("oneOf", `range(${least}, ${ahead})`, values, {});
 };
 
 /** A database also keeps rows in its locks and snapshots. Those share the memory of their table. */
@@ -147,9 +160,9 @@ export const createRetimer = (root: Untyped, state: Untyped): Retime => {
       positionsByLine.set(line, (positionsByLine.get(line) ?? new Set()).add(time + oldAt));
       return time;
     });
-  return (time, { name, oldAt, ahead, line }) => {
+  return (time, { name, oldAt, ahead, line, tickSize }) => {
     if (time - now > ahead)
-      throw new NeedError({ kind: "ahead", field: name, ticks: time - now }, "init");
+      throw new NeedError({ kind: "ahead", field: name, ticks: time - now }, "init", tickSize);
     if (now - time < oldAt) return time - now;
     const positions = line === undefined ? [] : [...positionsByLine.get(line)!];
     return 0 - oldAt - positions.filter((other) => other > time + oldAt).length;

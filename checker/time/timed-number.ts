@@ -7,6 +7,7 @@
 // Every function here gives the result that all the absolute states behind a relative one would
 // give, or throws. That is all that the proof in docs/explanation/how-the-checker-works.md needs.
 import { StepError } from "../../specs/language/processes/step-error.ts";
+import { chooseStepMs } from "../../specs/language/system/clock.ts";
 import { type Need, NeedError } from "./memory.ts";
 import { CLOCK, type TimeField } from "./relative-types.ts";
 
@@ -100,15 +101,18 @@ export const refuse = (problem: string): never => {
   throw (currentCall.error ??= new StepError(`${describeSubject()} ${problem}`));
 };
 
-export const demand = (need: Need): never => {
-  throw (currentCall.error ??= new NeedError(need, describeSubject()));
+const demand = (need: Need, { tickSize }: TimeField): never => {
+  throw (currentCall.error ??= new NeedError(need, describeSubject(), tickSize));
 };
 
 const demandAge = ({ field, stored }: OldInstant, ticks: number): never =>
-  demand({ kind: "age", field: field.name, ticks: Math.max(1, ticks - field.oldAt - stored) });
+  demand(
+    { kind: "age", field: field.name, ticks: Math.max(1, ticks - field.oldAt - stored) },
+    field,
+  );
 
 export const demandOrder = (field: TimeField, other = field, ticks = 0): never =>
-  demand({ kind: "order", field: field.name, ticks, other: other.name });
+  demand({ kind: "order", field: field.name, ticks, other: other.name }, field);
 
 const ALLOWED_USES = "Add durations to instants, subtract them, and compare them with each other.";
 
@@ -198,6 +202,7 @@ export const compare = (left: Operand, right: Operand, zeroActsAs = 0): number =
       'compares an instant with a plain number. Compare it with another instant, such as s.now - LIMIT. The clock needs no bound. For "never", use optional(instant) and null. Start a minimum at Infinity, and a maximum at -Infinity.',
     );
   if (currentCall.probe !== undefined) return currentCall.probe.compare(difference, zeroActsAs);
+  requireWholeTicks(difference);
   const direction = findDirection(terms);
   const sign = Math.sign(value) || zeroActsAs;
   if (direction !== 0 && sign === direction) return sign;
@@ -206,6 +211,19 @@ export const compare = (left: Operand, right: Operand, zeroActsAs = 0): number =
   const [{ old, factor }] = terms;
   const distance = Math.abs(value / factor);
   return demandAge(old, zeroActsAs === direction ? Math.ceil(distance) : Math.floor(distance) + 1);
+};
+
+/** No run would come to a time between two ticks, so whatever happens only there would pass unseen. */
+const requireWholeTicks = (number: TimedNumber, givenSize?: number): void => {
+  const { value, terms } = getParts(number);
+  const tickSize = givenSize ?? terms[0]?.old.field.tickSize ?? 1;
+  if (tickSize === 1 || !terms.every(({ isPlain }) => isPlain)) return;
+  const duration = terms.reduce((rest, { old, factor }) => rest - factor * old.stored, value);
+  if (duration % tickSize === 0) return;
+  const finer = Number.isInteger(duration) ? chooseStepMs(Math.abs(duration), tickSize) : 1;
+  refuse(
+    `has a duration that is no multiple of ${tickSize} ms, which is the step of the clock. Round it, or add stepMs: ${finer} to clock.`,
+  );
 };
 
 /** Returns -1 if the true value can only be lower than `value`, 1 if only higher, and otherwise 0. */
@@ -244,11 +262,12 @@ export const storeInstant = (given: unknown, field: TimeField, mustIdentify: boo
   const { value, terms } = getParts(given);
   if (!Number.isInteger(value))
     refuse(`stores a fraction of a tick in ${name}. Let a tick stand for a shorter time.`);
+  requireWholeTicks(given, field.tickSize);
   if (terms.length === 0) {
-    if (value > ahead) demand({ kind: "ahead", field: name, ticks: value });
+    if (value > ahead) demand({ kind: "ahead", field: name, ticks: value }, field);
     if (!isOld(value, field)) return value;
     if (line === undefined && !mustIdentify) return 0 - oldAt;
-    return demand({ kind: "age", field: name, ticks: 1 - value - oldAt });
+    return demand({ kind: "age", field: name, ticks: 1 - value - oldAt }, field);
   }
   const [{ old, isPlain }] = terms;
   if (name === CLOCK || findDirection(terms) !== -1) return demandAge(old, 1);

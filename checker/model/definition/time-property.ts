@@ -4,6 +4,7 @@
 import { infinitelyOften } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import { hasClockOfInstants, isGuardedClock } from "./clock-guards.ts";
 import type { Arguments, LivenessProperty, ModelAction } from "./model.ts";
@@ -16,6 +17,8 @@ export const buildTimeProperty = (
   actions: readonly ModelAction[],
 ): LivenessProperty | undefined => {
   if (!hasClockOfInstants(spec) || spec.properties.includes(TIME_CAN_PASS)) return undefined;
+  // In a system time waits only for a timer that is due, and so can fire.
+  if (findSystem(spec) !== undefined) return undefined;
   const clocks = actions.filter(({ clock }) => clock);
   for (const clock of clocks) rejectMessages(spec, clock);
   if (!clocks.every(isGuardedClock)) return undefined;

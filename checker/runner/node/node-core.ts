@@ -102,19 +102,21 @@ export class NodeCore {
   /** The names of the nodes of each kind, in the order of their ids. */
   readonly #namesByKind: ReadonlyMap<NodeKind, readonly string[]>;
   readonly #random: () => number;
+  readonly #now: () => number;
   readonly #nodeCodec: Codec;
   readonly #clientCodec: Codec;
   #saved: SavedFields | undefined;
   #builtParts: Parts | undefined;
 
   constructor(system: SystemDefinition, name: string, options: CoreOptions = {}) {
-    const { names = {}, random = Math.random } = options;
+    const { names = {}, random = Math.random, now = () => Date.now() } = options;
     validateNodeNames(system, names);
     this.#system = system;
     this.#name = name;
     this.#names = names;
     this.#namesByKind = new Map(system.kinds.map((kind) => [kind, listNamesOfKind(kind, names)]));
     this.#random = random;
+    this.#now = now;
     this.#nodeCodec = new Codec(names, "nodes");
     this.#clientCodec = new Codec(names, "clients");
     const kind = system.kinds.find((one) => this.#findId(one, name) !== undefined);
@@ -223,12 +225,10 @@ export class NodeCore {
     const { args: types = NO_FIELDS, guard } = this.kind.requests[name];
     try {
       const args = Object.freeze(this.#clientCodec.readFields(toRealFields(types), json ?? {}));
-      if (
-        guard !== undefined &&
-        !this.#parts.conditions.holds(`the guard of ${name}`, guard, [args])
-      )
+      const now = this.#readClock();
+      if (guard !== undefined && !this.#allowsRequest(name, args, now))
         return refuse(`the guard of ${name} is false`);
-      return this.#takeStep(this.#createRequestStep(name, args, caller));
+      return this.#takeStep(this.#createRequestStep(name, args, caller), now);
     } catch (error) {
       if (error instanceof DecodeError) return refuse(error.message);
       this.abandon(caller);
@@ -263,6 +263,18 @@ export class NodeCore {
     return this.#namesByKind.get(kind)![listNodeIds(kind).indexOf(id)];
   }
 
+  /** The clock is read once for a step, so `me.now` does not move between a guard and its effect. */
+  #readClock(): number | undefined {
+    return this.#system.clock && Math.floor(this.#now());
+  }
+
+  #allowsRequest(name: string, args: object, now: number | undefined): boolean {
+    const { conditions, tracker } = this.#parts;
+    const me = createContext(this.#system, this.kind, this.id, tracker.fields, undefined, now);
+    const guard = () => this.kind.requests[name].guard(me, args);
+    return conditions.holds(`the guard of ${name}`, guard, []);
+  }
+
   #createRequestStep(name: string, args: object, caller: unknown): Step {
     const { effect, reply: types = NO_FIELDS, until } = this.kind.requests[name];
     const fields = toRealFields(types);
@@ -282,7 +294,7 @@ export class NodeCore {
   }
 
   /** If the handler, a guard or an `until` throws, the node stays as it was. */
-  #takeStep({ label, run, fired, answer }: Step): Output {
+  #takeStep({ label, run, fired, answer }: Step, now = this.#readClock()): Output {
     const { state, tracker, timers, held } = this.#parts;
     let posted: Untyped[] = [];
     let restarted: (readonly [string, unknown])[] = [];
@@ -295,7 +307,7 @@ export class NodeCore {
       const edits = state.run(`${this.#name}, ${label}`, (fields) => {
         posted = [];
         restarted = fired ? [fired] : [];
-        run(createContext(this.#system, this.kind, this.id, fields, effects));
+        run(createContext(this.#system, this.kind, this.id, fields, effects, now));
       });
       try {
         for (const edit of edits) {

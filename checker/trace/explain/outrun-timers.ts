@@ -14,7 +14,8 @@ export const listOutrunTimers = (model: Model, loop: readonly RunStep[]): Outrun
   return model.earlyActions.flatMap((index) => {
     const timeout = model.actions[index];
     const delay = getDelay(timeout);
-    if (delay === undefined || timeout.clock) return [];
+    // The trace shows the times of the timers that the clock measures.
+    if (delay === undefined || delay.minMs === 0 || timeout.clock) return [];
     const firings = loop.filter(({ action }) => action.index === index);
     const timers = model.actions.flatMap((other) => {
       const { maxMs = -1, title } = getDelay(other) ?? {};

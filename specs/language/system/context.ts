@@ -7,6 +7,7 @@ import { suggestion } from "../nearest.ts";
 import { SpecError } from "../spec-error.ts";
 import { isProbedName } from "../strict.ts";
 import { ignorePromise } from "../synchronous.ts";
+import { CLOCK_ADVICE } from "./clock.ts";
 import { getFields, listNodeIds, type NodeKind, type SystemDefinition, type Untyped } from "./definition.ts";
 
 /** What a handler can do besides changing its fields. */
@@ -25,11 +26,12 @@ interface HandlerContext {
   /** The record of the node's fields. */
   readonly state: Untyped;
   readonly effects: Effects | undefined;
+  readonly now: number | undefined;
   readonly [INSPECT]: typeof inspectContext;
 }
 
 /** The members of `me` that are not fields. */
-export const OPERATIONS: readonly string[] = ["id", "send", "broadcast", "resetTimer"];
+export const OPERATIONS: readonly string[] = ["id", "now", "send", "broadcast", "resetTimer"];
 
 /** Node looks this function up on the target, and calls it on the proxy. */
 function inspectContext(this: Untyped): Untyped {
@@ -102,10 +104,21 @@ const rejectMember = ({ system, kind }: HandlerContext, name: string): never => 
   throw new SpecError(`me.${name} does not exist in ${kind.name}; ${advice}`);
 };
 
+/** No step of the node comes when such a condition changes, so nothing would start the timer or send the reply. */
+const readClock = ({ system, now }: HandlerContext): number => {
+  if (system.clock === undefined) throw new SpecError(`me.now needs a clock. ${CLOCK_ADVICE}`);
+  if (now === undefined)
+    throw new SpecError(
+      "the guard of a timer, or an until, cannot read me.now, because a node tests it only when its fields change. Give the timer the delay that it needs, or test me.now in the effect of a timer with every.",
+    );
+  return now;
+};
+
 const getMember = (context: HandlerContext, name: string | symbol): unknown => {
   if (typeof name === "symbol") return name === INSPECT ? inspectContext : undefined;
   if (isField(context.kind, name)) return context.state[name];
   if (name === "id") return context.id;
+  if (name === "now") return readClock(context);
   if (name === "send") return (to: Untyped, message: Untyped) => send(context, to, message);
   if (name === "broadcast") return (message: Untyped) => broadcast(context, message);
   if (name === "resetTimer") return (timer: string, key: Untyped) => resetTimer(context, timer, key);
@@ -134,14 +147,18 @@ const CONTEXT_HANDLER: ProxyHandler<HandlerContext> = {
     isField(kind, name) ? { value: state[name], enumerable: true, configurable: true, writable: true } : undefined,
 };
 
-/** Creates `me` for one call of a handler. A guard or an `until` gets no `effects`, and can then only read. */
+/**
+ * Creates `me` for one call of a handler. A guard or an `until` gets no `effects`, and can then only read. Of those, only the
+ * guard of a request gets `now`, which is the time on the node's clock.
+ */
 export const createContext = (
   system: SystemDefinition,
   kind: NodeKind,
   id: Untyped,
   state: Untyped,
   effects?: Effects,
-): Untyped => new Proxy({ system, kind, id, state, effects, [INSPECT]: inspectContext }, CONTEXT_HANDLER);
+  now?: number,
+): Untyped => new Proxy({ system, kind, id, state, effects, now, [INSPECT]: inspectContext }, CONTEXT_HANDLER);
 
 /** A handler that awaited would let other steps in between, which the check has not tried. */
 export const rejectAsyncHandler = <T>(result: T): T => {

@@ -39,12 +39,21 @@ export interface SystemFaults {
   readonly stayDown: Named<number>;
 }
 
+/** What the author has declared under `clock`. See clock.ts. */
+export interface SystemClock {
+  readonly skewMs: number;
+  readonly maxPauseMs: number | undefined;
+  readonly stepMs: number;
+}
+
 export interface SystemDefinition {
   readonly name: string;
   readonly version: number;
   readonly kinds: readonly NodeKind[];
   readonly messages: Named<MessageType>;
   readonly faults: SystemFaults;
+  /** Without it, no handler may read `me.now`. */
+  readonly clock?: SystemClock | undefined;
 }
 
 export const listNodeIds = ({ ids, name }: NodeKind): readonly Untyped[] => ids?.values ?? [name];

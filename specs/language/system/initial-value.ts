@@ -10,6 +10,7 @@ export const getInitialValue = (type: Untyped, given?: Untyped, location = "a fi
   if (type.kind === "record")
     return mapValues(type.fields, (field, name) => getInitialValue(field, given?.[name], `${location}.${name}`));
   if (given !== undefined) return given;
+  if (type.isInstant) return 0;
   if (isOpaque(type) || type.kind === "variants")
     throw new SpecError(
       `${location}: ${type.title} has no first value. Write optional(…) around it${isOpaque(type) ? "" : ", or give it one under init"}.`,

@@ -7,6 +7,7 @@ import type { SetQueries } from "../types/set-types.ts";
 import type { MapOf, RecordOf } from "../types/state.ts";
 import type { Storable } from "../types/storable.ts";
 import type { Fields, GuardState, Hidden, Ignorable, Initial, Read, Type, ValueType, Verbatim, Write } from "../types/type.ts";
+import type { ClockAssumptions } from "./clock.ts";
 import type { Opaque } from "./opaque.ts";
 
 /** One node by its name, or several of a kind by their ids. */
@@ -43,6 +44,8 @@ type TimerKeys = Record<string, unknown[]>;
 export interface Operations<M, W, Keys extends TimerKeys> {
   /** This node. */
   readonly id: ValueOf<W>;
+  /** This node's clock, in milliseconds. It is an `instant`, and needs `clock` in `.spec({ … })`. */
+  readonly now: number;
   /** Sends a message. It leaves once the durable fields are on disk. */
   send<T extends TypesAt<M, "from", W>>(
     to: NoInfer<ValueOf<End<M[T], "to", W>>>,
@@ -108,7 +111,7 @@ export interface Request<Node, Seen, A, R> {
   /** The types of the fields that `effect` returns. */
   readonly reply?: unknown;
   /** If this is false, the client is refused. */
-  readonly guard?: Handler<Seen, [args: Values<NoInfer<A>>], boolean>;
+  readonly guard?: Handler<Seen & { readonly now: number }, [args: Values<NoInfer<A>>], boolean>;
   /** Runs atomically, and returns the reply. */
   readonly effect: Handler<Node, [args: Storables<Values<NoInfer<A>>>], Reply<R>>;
   /** Holds the reply back until this is true. `call` has the arguments and the reply. */
@@ -254,6 +257,7 @@ type StateOf<M, N extends Kinds, H extends PropertyKey> = Flat<
       ? Frame<N[K]["fields"]>
       : FrameMap<ValueOf<N[K]["who"]>, Frame<Flat<N[K]["fields"] & { up: Domain<boolean> }>>>;
   } & {
+    now: Domain<number>;
     network: Network<Message<M, keyof M, AnyWho<N>>, InFlightMessages<Message<M, keyof M, AnyWho<N>>>>;
     history: RecordOf<
       { [K in H]: HistoryType<K extends keyof M ? Message<M, K, AnyWho<N>> : Lookup<RepliesOf<N>, K>> },
@@ -291,6 +295,8 @@ export interface Claims<
 > extends Pick<Definition<S, A, never, I, T, W, F, L>, PropertyMembers | "fairness" | "finitelyOften" | "derived" | "hidden"> {
   /** By default messages are lost, duplicated and reordered, and nodes restart. */
   readonly faults?: Faults<KindName>;
+  /** How far the nodes' clocks may differ, which `me.now` needs, and how late a timer may be. */
+  readonly clock?: ClockAssumptions;
   /** The requests and messages to remember. `s.history.NAME` has all such replies or messages that have been sent. */
   readonly history?: readonly H[];
 }

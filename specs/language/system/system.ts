@@ -7,6 +7,7 @@
 import { DECLARED } from "../spec.ts";
 import { SpecError } from "../spec-error.ts";
 import { rejectUnknownMembers } from "../unknown-members.ts";
+import { buildClock } from "./clock.ts";
 import { compileSystem } from "./compile/compile-system.ts";
 import { type NodeKind, SYSTEM, type SystemDefinition, type Untyped } from "./definition.ts";
 import { addRecompiler, type Recompile } from "./recompile.ts";
@@ -46,7 +47,7 @@ const createSystem = (declared: Untyped, kinds: readonly NodeKind[]): Untyped =>
     const location = new Error("declared here");
     (Error as Untyped).captureStackTrace?.(location, finish);
     requireObject(`${declared.name}.spec`, claims, "{ invariants: { … } }");
-    const definition = buildDefinition(declared, kinds, claims.faults ?? {});
+    const definition = buildDefinition(declared, kinds, claims);
     const compile: Recompile = (given, change) => ({
       ...compileSystem(given, change(claims)),
       [SYSTEM]: given,
@@ -70,12 +71,13 @@ const readHeader = (declared: Untyped): Untyped => {
 const buildDefinition = (
   { name, version, messages }: Untyped,
   kinds: readonly NodeKind[],
-  faults: unknown,
+  claims: Untyped,
 ): SystemDefinition => {
   if (kinds.length === 0) throw new SpecError(`${name}: a system needs a node. Add .node("server", { … }) before .spec(…).`);
   rejectNodeClashes(name, kinds);
   const types = buildMessageTypes(name, messages, kinds);
-  const definition = { name, version, kinds, messages: types, faults: buildFaults(`${name}.faults`, faults, kinds) };
+  const faults = buildFaults(`${name}.faults`, claims.faults ?? {}, kinds);
+  const definition = { name, version, kinds, messages: types, faults, clock: buildClock(name, claims.clock, kinds, types) };
   rejectActionClashes(definition);
   return definition;
 };

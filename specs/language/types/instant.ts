@@ -34,3 +34,11 @@ export const hasInstants = (type: Untyped): boolean =>
 
 /** Whether some variable of the instance can hold an instant. */
 export const usesInstants = (instance: Untyped): boolean => Object.values(instance?.spec?.state ?? {}).some(hasInstants);
+
+/** The key of the amount by which a spec's clock moves. Instants of a system are in milliseconds, so its tick is more than 1. */
+export const TICK_SIZE: unique symbol = Symbol.for("quorate.tickSize") as never;
+
+export const getTickSize = (spec: Untyped): number => spec[TICK_SIZE] ?? 1;
+
+/** Whether the spec's instants are milliseconds, and not ticks. */
+export const countsMilliseconds = (spec: Untyped): boolean => spec?.[TICK_SIZE] !== undefined;

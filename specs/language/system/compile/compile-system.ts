@@ -14,6 +14,7 @@ import { rejectUnknownMembers } from "../../unknown-members.ts";
 import { getFields, type Named, type NodeKind, type SystemDefinition, type Untyped } from "../definition.ts";
 import { getInitialValue } from "../initial-value.ts";
 import { buildSystemBounds } from "./bounds.ts";
+import { compileClock } from "./clock.ts";
 import { compileDeliveries } from "./deliveries.ts";
 import { buildReplyGoals, listHeldRequests } from "./held-replies.ts";
 import {
@@ -32,7 +33,7 @@ import { compileFirstStarts, compileNodeFaults } from "./restarts.ts";
 import { buildTimerFields, compileTimers } from "./timers.ts";
 
 const PROPERTY_SECTIONS = ["invariants", "steps", "witnesses", "refines", "liveness"];
-const CLAIMS = ["faults", "history", ...PROPERTY_SECTIONS, "fairness", "finitelyOften", "derived", "hidden"];
+const CLAIMS = ["faults", "clock", "history", ...PROPERTY_SECTIONS, "fairness", "finitelyOften", "derived", "hidden"];
 
 /** A record needs a field, so a node without any gets one that takes no space, and that reports leave out. */
 const NO_FIELDS = { [INTERNAL]: oneOf("none") };
@@ -40,7 +41,7 @@ const NO_FIELDS = { [INTERNAL]: oneOf("none") };
 export const compileSystem = (system: SystemDefinition, claims: Untyped): Untyped => {
   const { name, kinds, faults } = system;
   rejectUnknownMembers(`${name}.spec`, claims, CLAIMS);
-  const { faults: _, history: _listed, ...properties } = claims;
+  const { faults: _, clock: _clock, history: _listed, ...properties } = claims;
   const types = new ModelTypes();
   const network = Object.keys(system.messages).length > 0 ? buildNetwork(system, types) : undefined;
   const history = buildHistory(system, types, claims);
@@ -60,6 +61,7 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
     compileTimers(compilation, kind),
     compileNodeFaults(compilation, kind, nodes[kind.name].type),
   ]);
+  const clock = compileClock(compilation);
   const timerFields = kinds.flatMap((kind) =>
     Object.keys(buildTimerFields(compilation, kind)).map((field) => `${kind.name}.${field}`),
   );
@@ -69,17 +71,19 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
   const compiled = (spec as Untyped)({
     name,
     state: {
+      ...clock.state,
       ...mapValues(nodes, ({ type }) => type),
       ...(network && { network }),
       ...Object.fromEntries(ghosts.map(([key, fields]) => [key, ghost(fields)])),
     },
     init: {
+      ...clock.init,
       ...mapValues(nodes, ({ init }) => init),
       ...(network && { network: [] }),
       ...Object.fromEntries(ghosts.map(([key, fields]) => [key, getInitialValue(record(fields))])),
     },
     ...(Object.keys(faults.stayDown).length > 0 && { running: mapValues(faults.stayDown, () => (node: Untyped) => node.up) }),
-    actions: Object.assign({}, ...actions, network && buildNetworkFaults(system, network)),
+    actions: Object.assign({}, ...actions, clock.actions, network && buildNetworkFaults(system, network)),
     // A node that waits for its next request is not stuck. The goals say which states must not last.
     terminal: Object.assign(() => true, { isGenerated: true }),
     assumeProgress: true,
@@ -90,15 +94,22 @@ export const compileSystem = (system: SystemDefinition, claims: Untyped): Untype
     hidden: [
       ...(properties.hidden ?? []),
       ...timerFields,
+      ...clock.hidden,
       ...placeholders,
       ...(ghosts.some(([key]) => key === "uncounted") ? ["uncounted"] : []),
     ],
   });
   return {
     ...compiled,
+    ...clock.marks,
     [FIRST_EFFECT]: compileFirstStarts(compilation),
-    [OWN_BOUNDS]: { ...buildSystemBounds(system), ...buildBagBounds("history", history), ...buildBagBounds("waiting", held) },
-    [PROGRAM_CHECKS]: { forbidden: [], clocks: [], assumptions: describeRepeats(history) },
+    [OWN_BOUNDS]: {
+      ...clock.bounds,
+      ...buildSystemBounds(system),
+      ...buildBagBounds("history", history),
+      ...buildBagBounds("waiting", held),
+    },
+    [PROGRAM_CHECKS]: { forbidden: [], clocks: [], assumptions: [...describeRepeats(history), ...clock.assumptions] },
   };
 };
 

@@ -3,6 +3,7 @@ import { mapValues } from "../../generated.ts";
 import { duplicates, loses } from "../../processes/fault.ts";
 import { ordered, unordered } from "../../types/network.ts";
 import type { MessageType, Named, SystemDefinition, Untyped } from "../definition.ts";
+import { findTimedCapacity } from "./clock.ts";
 import type { ModelTypes } from "./model-types.ts";
 
 /** This limits only the exact search. A proof with merged messages covers any number. */
@@ -14,11 +15,11 @@ export const getMessageFields = ({ from, to, fields }: MessageType, types: Model
   ...types.translateAll(fields),
 });
 
-export const buildNetwork = ({ messages, faults }: SystemDefinition, types: ModelTypes): Untyped =>
-  (faults.reorder ? unordered : ordered)({
-    messages: mapValues(messages, (message) => getMessageFields(message, types)),
-    atMost: MAX_IN_FLIGHT,
-    assumeRoom: faults.lose,
+export const buildNetwork = (system: SystemDefinition, types: ModelTypes): Untyped =>
+  (system.faults.reorder ? unordered : ordered)({
+    messages: mapValues(system.messages, (message) => getMessageFields(message, types)),
+    atMost: findTimedCapacity(system) ?? MAX_IN_FLIGHT,
+    assumeRoom: system.faults.lose,
   });
 
 /** A guard that counts the copies would limit a merged proof to `atMost` messages. Only a network that never drops needs it. */

@@ -17,6 +17,7 @@ const buildFieldsTest = (fields: Named): Test => {
 
 /** Counters, lists and sets have no limit in a running node. */
 const buildTest = (type: Untyped): Test => {
+  if (type.isInstant) return (value) => typeof value === "number";
   const isItem = type.of && buildTest(type.of);
   switch (type.kind) {
     case "optional":

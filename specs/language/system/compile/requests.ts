@@ -1,5 +1,6 @@
 // Compiles the requests of a node. Each is an action that may come at any time, or never.
 import type { Named, NodeKind, Untyped } from "../definition.ts";
+import { buildSkewParams } from "./clock.ts";
 import { addToBag } from "./history.ts";
 import { type Compilation, createPicker, describeActor, getSelf, nameAction } from "./layout.ts";
 import { buildReplyCheck } from "./reply-types.ts";
@@ -20,10 +21,14 @@ export const compileRequests = (compilation: Compilation, kind: NodeKind): Named
     };
     actions[name] = {
       role: "request",
-      ...describeActor(kind, types.translateParameters(request.args)),
+      ...describeActor(kind, {
+        ...types.translateParameters(request.args),
+        ...buildSkewParams(system, [request.guard, request.effect]),
+      }),
       ...compileHandler(compilation, kind, label, request, {
         getId: (args) => getSelf(kind, args),
         listInputs: (args) => [pickArgs(args)],
+        guardHasClock: true,
         after: sendReply,
       }),
     };

@@ -6,9 +6,11 @@ import { crashes } from "../../processes/fault.ts";
 import { rejectAsyncHandler } from "../context.ts";
 import { listNodeIds, type Named, type NodeKind, type Untyped } from "../definition.ts";
 import { getInitialValue } from "../initial-value.ts";
+import { buildSkewParams } from "./clock.ts";
 import { dropHeldReplies } from "./held-replies.ts";
 import { type Compilation, describeActor, getNodeState, getSelf } from "./layout.ts";
 import { runHandler, withSourceOf } from "./run-handler.ts";
+import { clearTimerStarts } from "./timer-starts.ts";
 
 export const compileNodeFaults = (compilation: Compilation, kind: NodeKind, variable: Untyped): Named => {
   const { restart, stayDown } = compilation.system.faults;
@@ -23,27 +25,32 @@ export const compileNodeFaults = (compilation: Compilation, kind: NodeKind, vari
 
 /** Returns an effect that runs the first `start` of every node, or undefined if none has one. */
 export const compileFirstStarts = (compilation: Compilation): ((s: Untyped) => void) | undefined => {
-  const kinds = compilation.system.kinds.filter(({ start }) => start !== undefined);
+  const kinds = compilation.system.kinds.filter((kind) => needsStart(compilation, kind));
   if (kinds.length === 0) return undefined;
   return (s) => {
     for (const kind of kinds) for (const id of listNodeIds(kind)) runStart(compilation, s, kind, id);
   };
 };
 
-const runStart = (compilation: Compilation, s: Untyped, kind: NodeKind, id: Untyped): void =>
-  runHandler(compilation, s, kind, id, (me) => rejectAsyncHandler(kind.start(me)));
+/** With a clock, a start also notes when the node's timers begin to run. */
+const needsStart = ({ system }: Compilation, { start }: NodeKind): boolean => start !== undefined || system.clock !== undefined;
+
+const runStart = (compilation: Compilation, s: Untyped, kind: NodeKind, id: Untyped, args?: Untyped): void => {
+  if (compilation.system.clock !== undefined) clearTimerStarts(compilation, kind, getNodeState(s, kind, id));
+  runHandler(compilation, s, kind, id, (me) => rejectAsyncHandler(kind.start?.(me)), args);
+};
 
 const compileRestart = (compilation: Compilation, kind: NodeKind): Untyped => {
   const { volatile, start } = kind;
   const initial = mapValues(volatile, (type, name) => getInitialValue(type, kind.init[name]));
   const effect = (s: Untyped, args: Untyped) => {
     const id = getSelf(kind, args);
-    for (const name in volatile) resetField(volatile[name], getNodeState(s, kind, id), name, initial[name]);
+    for (const name in volatile) resetField(s, volatile[name], getNodeState(s, kind, id), name, initial[name]);
     dropHeldReplies(compilation, s, kind, id);
-    if (start !== undefined) runStart(compilation, s, kind, id);
+    if (needsStart(compilation, kind)) runStart(compilation, s, kind, id, args);
   };
   return {
-    ...describeActor(kind),
+    ...describeActor(kind, buildSkewParams(compilation.system, [start])),
     environment: true,
     fault: "restarts",
     evenIfDown: false,
@@ -52,11 +59,12 @@ const compileRestart = (compilation: Compilation, kind: NodeKind): Untyped => {
   };
 };
 
-const resetField = (type: Untyped, holder: Untyped, name: Untyped, initial: Untyped): void => {
+const resetField = (s: Untyped, type: Untyped, holder: Untyped, name: Untyped, initial: Untyped): void => {
   if (type.kind === "record")
-    for (const field in type.fields) resetField(type.fields[field], holder[name], field, initial[field]);
+    for (const field in type.fields) resetField(s, type.fields[field], holder[name], field, initial[field]);
   else if (type.kind === "map")
-    for (const key of type.keys.values) resetField(type.values, holder[name], key, getInitialEntry(type, initial, key));
+    for (const key of type.keys.values) resetField(s, type.values, holder[name], key, getInitialEntry(type, initial, key));
+  else if (type.isInstant) holder[name] = s.timeZero + initial;
   else if (type.kind === "set") holder[name].assign(initial);
   else holder[name] = type.kind === "list" ? [...initial] : initial;
 };

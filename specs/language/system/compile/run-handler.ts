@@ -2,10 +2,12 @@
 import { PROCESS_ACTION } from "../../process-metadata.ts";
 import { createContext, rejectAsyncHandler } from "../context.ts";
 import type { NodeKind, Untyped } from "../definition.ts";
+import { readNodeClock } from "./clock.ts";
 import { releaseReplies } from "./held-replies.ts";
 import { addToBag } from "./history.ts";
 import { type Compilation, getNodeState } from "./layout.ts";
 import { noteTimerReset } from "./timer-flags.ts";
+import { clearTimerStart, updateTimerStarts } from "./timer-starts.ts";
 
 /** Reports and automatic mutants read the text of guards and effects, so a wrapper shows the author's function. */
 export const withSourceOf = <F extends object>(written: unknown, wrapper: F): F =>
@@ -18,6 +20,7 @@ export const runHandler = (
   kind: NodeKind,
   id: Untyped,
   handle: (me: Untyped) => void,
+  args: Untyped = {},
 ) => {
   const { system, history } = compilation;
   const node = getNodeState(s, kind, id);
@@ -27,8 +30,12 @@ export const runHandler = (
       if (Object.hasOwn(system.messages, name) && message.type === name)
         addToBag(s, name, history[name], s.history[name], message);
   };
-  const resetTimer = (name: string, key?: Untyped) => noteTimerReset(compilation, kind, node, name, key);
-  handle(createContext(compilation.system, kind, id, node, { post, resetTimer }));
+  const resetTimer = (name: string, key?: Untyped) => {
+    noteTimerReset(compilation, kind, node, name, key);
+    if (system.clock !== undefined) clearTimerStart(compilation, kind, node, name, key);
+  };
+  handle(createContext(system, kind, id, node, { post, resetTimer }, readNodeClock(system, s, args)));
+  if (system.clock !== undefined) updateTimerStarts(compilation, s, kind, id);
   releaseReplies(compilation, s, kind, id);
 };
 
@@ -39,6 +46,8 @@ export interface HandlerCall {
   readonly listInputs: (args: Untyped) => Untyped[];
   /** Conditions that come before the author's guard. */
   readonly conditions?: object;
+  /** Whether the guard may read `me.now`. */
+  readonly guardHasClock?: boolean;
   readonly before?: (s: Untyped, args: Untyped) => void;
   readonly after?: (s: Untyped, args: Untyped, returned: Untyped) => void;
 }
@@ -51,17 +60,22 @@ export const compileHandler = (
   handler: Untyped,
   call: HandlerCall,
 ) => {
-  const { getId, listInputs, conditions, before, after } = call;
+  const { getId, listInputs, conditions, guardHasClock, before, after } = call;
+  const { system } = compilation;
   const compile = (written: Untyped): Untyped => {
     const { guard, effect } = written;
-    const holds = (s: Untyped, args: Untyped) =>
-      guard(createContext(compilation.system, kind, getId(args), getNodeState(s, kind, getId(args))), ...listInputs(args));
+    const holds = (s: Untyped, args: Untyped) => {
+      const id = getId(args);
+      const now = guardHasClock ? readNodeClock(system, s, args) : undefined;
+      return guard(createContext(system, kind, id, getNodeState(s, kind, id), undefined, now), ...listInputs(args));
+    };
     const takeStep = (s: Untyped, args: Untyped) => {
       before?.(s, args);
-      runHandler(compilation, s, kind, getId(args), (me) => {
+      const handle = (me: Untyped) => {
         const returned = rejectAsyncHandler(effect(me, ...listInputs(args)));
         after?.(s, args, returned);
-      });
+      };
+      runHandler(compilation, s, kind, getId(args), handle, args);
     };
     return {
       guard: { ...conditions, ...(guard && { guard: withSourceOf(guard, holds) }) },

@@ -10,10 +10,13 @@ import { boolean } from "../../types/domain.ts";
 import { mapOf } from "../../types/state.ts";
 import { getFields, type Named, type NodeKind, type Untyped } from "../definition.ts";
 import type { Compilation } from "./layout.ts";
+import { findClockedDelay } from "./timer-delays.ts";
 
-/** Returns the name of the flag that a reset sets, if the timer has one. */
-export const findResetFlag = ({ hasGoals }: Compilation, { timers }: NodeKind, timer: string): string | undefined =>
-  hasGoals && timers[timer].after !== undefined ? `${timer}WasReset` : undefined;
+/** Returns the name of the flag that a reset sets, if the timer has one. One that waits for the clock needs none. */
+export const findResetFlag = (compilation: Compilation, { timers }: NodeKind, timer: string): string | undefined => {
+  if (!compilation.hasGoals || timers[timer].after === undefined) return undefined;
+  return findClockedDelay(compilation, timers[timer])?.spansStep ? undefined : `${timer}WasReset`;
+};
 
 /** Returns the name of the flag of a timer that fires in two steps. One that always runs needs none. */
 export const findExpiryFlag = ({ hasGoals }: Compilation, { timers }: NodeKind, timer: string): string | undefined => {

@@ -12,6 +12,7 @@ const OWN_VARIABLES: readonly Claim[] = [
   ["uncounted", "the history"],
   ["waiting", "the replies that until holds back"],
   ["now", "the clock"],
+  ["timeZero", "the clock"],
 ];
 
 /** The earlier claim wins, so the author's come last. */
@@ -27,6 +28,7 @@ const rejectClash = (systemName: string, claims: readonly Claim[]): void => {
 const listGeneratedActions = (system: SystemDefinition): Claim[] => [
   ["lose", "the fault that loses a message"],
   ["duplicate", "the fault that duplicates a message"],
+  ["timePasses", "the clock"],
   ...Object.keys(system.messages).map((type): Claim => [`on${type}`, `the handler of ${type}`]),
   ...system.kinds.flatMap((kind): Claim[] => [
     [`${kind.name}Restarts`, `the restart of ${kind.name}`],

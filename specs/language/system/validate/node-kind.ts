@@ -14,11 +14,14 @@ const NODE_MEMBERS = ["durable", "volatile", "init", "start", "on", "timers", "r
 
 const RESERVED_FIELDS: Named<string> = {
   ...Object.fromEntries(OPERATIONS.map((name) => [name, `me.${name}`])),
-  now: "me.now",
   up: "the field that tells properties whether a node has stopped",
   [INTERNAL]: "the checker",
 };
-const RESERVED_CHOICES: Named<string> = { self: "the node that takes the step" };
+const RESERVED_CHOICES: Named<string> = {
+  self: "the node that takes the step",
+  clockAheadMs: "the clock",
+  isOverdue: "the clock",
+};
 const RESERVED_IN_CALLS: Named<string> = {
   ...RESERVED_CHOICES,
   type: "the kind of a request or a reply",
