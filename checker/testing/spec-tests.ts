@@ -2,6 +2,7 @@
 
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { findSystem } from "../../specs/language/system/definition.ts";
 import { escapeControlCharacters } from "../../specs/language/text/escape-text.ts";
 import {
   isScenarioDefinition,
@@ -195,11 +196,11 @@ const MAX_SECONDS = Math.floor((2 ** 31 - 1) / 1000);
 const listTestedProperties = ({ spec, options }: AnyInstance): string[] => {
   // An instance that expects a violation gets one test, not one for each property.
   if ((options.expect?.verdict ?? "verified") !== "verified") return [];
-  const { deadlockAllowed } = options;
+  const mayDeadlock = options.deadlockAllowed === undefined && findSystem(spec) === undefined;
   const declared = Object.values(buildProperties(spec, undefined)).flatMap((kind) =>
     kind.map(({ name }) => name),
   );
-  const names = new Set([...declared, ...(deadlockAllowed === undefined ? [DEADLOCK] : [])]);
+  const names = new Set([...declared, ...(mayDeadlock ? [DEADLOCK] : [])]);
   for (const name of listExemptWitnesses(options)) names.delete(name);
   return [...names];
 };

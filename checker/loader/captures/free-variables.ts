@@ -1,7 +1,10 @@
 // Finds the variables that a function captures. V8 does the scope analysis: the function's text is
 // compiled, but not run, inside a wrapper that declares every identifier in it. The wrapper's scope
 // then holds exactly the captured ones.
+
 import { attempt, memoize } from "../project/lookups.ts";
+import { listChildren, type Node } from "../syntax/nodes.ts";
+import { parseFunction } from "../syntax/parse.ts";
 import { readFunctionSource } from "./function-source.ts";
 import { type Capture, narrow } from "./namespaces.ts";
 import { type Captures, readCaptured } from "./read-captured.ts";
@@ -43,8 +46,22 @@ const findFreePaths = memoize((source): string[][] | undefined => {
   if (wrapper === undefined) return undefined;
   const captured = readCaptured(wrapper);
   const isArrow = asExpression !== undefined && !/^(async\s+)?function\b|^class\b/.test(text);
-  return paths.filter(([name]) => captured.get(name) === MARK && (name !== THIS || isArrow));
+  return paths.filter(
+    ([name]) =>
+      captured.get(name) === MARK && (name !== THIS || (isArrow && usesOuterThis(source))),
+  );
 }, MAX_CACHED_SOURCES);
+
+/** A function or a method inside an arrow function has a `this` of its own. */
+const usesOuterThis = (source: string): boolean => {
+  const uses = (node: Node): boolean => {
+    if (node.type === "ThisExpression" || node.type === "Super") return true;
+    if (node.type === "FunctionExpression" || node.type === "FunctionDeclaration") return false;
+    return node.type === "ObjectMethod" ? uses(node.key) : listChildren(node).some(uses);
+  };
+  const root = parseFunction(source)?.root;
+  return root === undefined || uses(root);
+};
 
 /** The value of the wrapper's variables, which tells them from those of the scopes around it. */
 const MARK = Symbol();

@@ -1,7 +1,10 @@
 // Finds the rule of a spec that a mutant changes, so that the editor can open at it.
+
 import { createPageSources } from "../../../checker/report/page/trace-data.ts";
+import { nameStep } from "../../../checker/report/system-names.ts";
 import { getWrittenAction, isSameAction } from "../../../specs/language/generated.ts";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
+import { findSystem } from "../../../specs/language/system/definition.ts";
 import type { MutatedRule, Project, SourceRange } from "./types.ts";
 
 type Members = Readonly<Record<string, unknown>>;
@@ -65,8 +68,10 @@ export const findMutatedRule = (
   const isNamed = typeof before.guard === "object" && typeof after.guard === "object";
   const member = findChangedMember(before, isNamed ? { ...after, guard: before.guard } : after);
   const definition = createPageSources({ ...instance, spec: base.spec }, "/").action(action);
+  // The conditions of a system's handlers have no names of their author's.
+  const hasName = condition !== undefined && findSystem(spec) === undefined;
   return {
-    name: condition === undefined ? action : `${action}.${condition}`,
+    name: hasName ? `${action}.${condition}` : nameStep(spec, action),
     rule: definition && findInAction(files, definition.at, condition ?? member),
     change,
   };

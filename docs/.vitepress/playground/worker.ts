@@ -1,4 +1,5 @@
 // The Web Worker that runs one check. sandbox.ts starts it, and prepare.ts bundles it.
+
 import { parse } from "@babel/parser";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
@@ -8,6 +9,7 @@ import { createReportContext } from "../../../checker/report/context.ts";
 import { buildTraceData, createPageSources } from "../../../checker/report/page/trace-data.ts";
 import { formatProgress } from "../../../checker/report/progress-text.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
+import { rewordForSystem } from "../../../checker/report/system-wording.ts";
 import type { Result, Trace } from "../../../checker/result.ts";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
 import { installProbeReader } from "./closure-probes.ts";
@@ -99,7 +101,7 @@ const runCheck = async (request: CheckRequest): Promise<Outcome> => {
   const [trace = result.risingRun] = result.violations;
   return {
     verdict: result.verdict,
-    summary: summarize(result),
+    summary: rewordForSystem(summarize(result), instance.spec),
     report: resultText(result),
     location: result.verdict === "error" ? locateError(result, instance) : undefined,
     trace: trace && serializeTrace(trace, instance),

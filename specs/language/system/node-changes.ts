@@ -7,12 +7,14 @@ import { findSystemStep, HANDLER_SECTIONS, isHandlerStep } from "./steps.ts";
 type Lookup<T, K> = K extends keyof T ? T[K] : never;
 type Body<Actions, A> = Lookup<Lookup<Actions, A>, "body">;
 /** Only the handler of a message has no guard. */
-type MessageOf<Actions, A> = "guard" extends keyof Body<Actions, A> ? never : A extends `on${infer T}` ? T : never;
-type TimerOf<Actions, Requests, A> = "guard" extends keyof Body<Actions, A> ? Exclude<A, keyof Requests> : never;
+type Guarded<Actions> = { [A in keyof Actions]: "guard" extends keyof Body<Actions, A> ? A : never }[keyof Actions];
+type MessageOf<A> = A extends `on${infer T}` ? T : never;
 
 interface HandlerChanges<Actions, Requests> {
-  readonly on?: { readonly [A in keyof Actions as MessageOf<Actions, A>]?: Lookup<Body<Actions, A>, "effect"> };
-  readonly timers?: { readonly [A in keyof Actions as TimerOf<Actions, Requests, A>]?: Body<Actions, A> };
+  readonly on?: {
+    readonly [T in MessageOf<Exclude<keyof Actions, Guarded<Actions>>>]?: Lookup<Body<Actions, `on${T}`>, "effect">;
+  };
+  readonly timers?: { readonly [A in Exclude<Guarded<Actions>, keyof Requests>]?: Body<Actions, A> };
   readonly requests?: { readonly [A in keyof Requests]?: Body<Actions, A> };
 }
 

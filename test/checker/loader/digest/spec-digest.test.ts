@@ -35,6 +35,7 @@ describe("the digest depends on a value that is reached through", () => {
       "a template literal": "return () => `$" + "{n}`;",
       "a spread": "const all = [n]; return () => [...all];",
       "a name that is written with escapes": "const größe = n; return () => gr\\u00F6\\u{DF}e;",
+      "a method inside an arrow function": "return () => ({ n, get() { return this.n; } }).get();",
       "a method": "const o = { n, get() { return this.n; } }; return () => o.get();",
       "a getter": "const o = { get value() { return n; } }; return () => o.value;",
       "a prototype": "const o = Object.create({ n }); return () => o.n;",

@@ -1,4 +1,4 @@
-// The instances with instants that are checked both in Node and in the playground's bundle.
+// The instances, most of them with instants, that are checked both in Node and in the playground's bundle.
 import type { Untyped } from "../../../../checker/runner/schema/schema.ts";
 import {
   boolean,
@@ -15,6 +15,7 @@ import {
   ordered,
   record,
   spec,
+  system,
 } from "../../../../specs/language/index.ts";
 import * as job from "../../../../specs/patterns/timed-job.instances.ts";
 import * as lease from "../../../../specs/transactions/lock-service/timed-lease.instances.ts";
@@ -67,6 +68,31 @@ const pings = ({ fault }: { fault: "network" | "crash" | "connection" }) => {
   return spec(definition);
 };
 
+/** A system is compiled to closures of the language, which the probes must read too. */
+const doorbell = (_: object) =>
+  system({ name: "doorbell", messages: { Ring: { from: "button", to: "bell" } } })
+    .node("button", {
+      durable: { isPressed: boolean },
+      requests: {
+        press: {
+          guard: (me) => !me.isPressed,
+          effect(me) {
+            me.isPressed = true;
+            me.send("bell", { type: "Ring" });
+          },
+        },
+      },
+    })
+    .node("bell", {
+      durable: { rings: oneOf("never", "once", "twice") },
+      on: {
+        Ring(me) {
+          me.rings = me.rings === "never" ? "once" : "twice";
+        },
+      },
+    })
+    .spec({ invariants: { ringsOnce: (s) => s.bell.rings !== "twice" } });
+
 /** The minifier turns that switch into a comparison, and the playground has no other packages. */
 const ONLY_IN_NODE = ["a switch", "ts-pattern's match"];
 
@@ -79,6 +105,7 @@ export const INSTANCES: Record<string, Untyped> = Object.fromEntries([
     `pings with a fault of the ${fault}`,
     instance(pings, { fault }),
   ]),
+  ["a system", instance(doorbell, {})],
   ...[...ACCEPTED, ...REFUSED]
     .filter(([title]) => !ONLY_IN_NODE.includes(title))
     .map(([title, state, run]) => [title, create(state, run)]),
