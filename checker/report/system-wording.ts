@@ -35,7 +35,11 @@ const ERRORS: readonly Rule[] = [
   [/,? or with the within option/g, ""],
   ["an action or a property", "a handler or a property"],
   [/ Networks have either add, or send, consume, reply and clear\. Both support/g, " They support"],
-  [/\bthe action (?=[\w$]+ uses )/g, ""],
+  [/: network was given (?=[\w$]+\()/g, ": it sends "],
+  [
+    /(\.to is .*)\. Widen the domain\./g,
+    "$1. Send it to a node of the kind that its message names.",
+  ],
   [/Check in the guard that/g, "Check first that"],
 ];
 
@@ -129,7 +133,7 @@ const rewordNames = (text: string, spec: AnySpec): string =>
       const step = findSystemStep(spec, action);
       if (step === undefined || (owner !== undefined && owner !== `${spec.name}.`)) return whole;
       const isWritten = isHandlerStep(step) ? step.label === action : !/[A-Z]/.test(action);
-      if (isWritten) return whole;
+      if (isWritten && owner === undefined) return whole;
       return (owner === undefined ? "" : `${spec.name}: `) + nameStep(spec, action);
     },
   );
@@ -138,7 +142,10 @@ const rewordNames = (text: string, spec: AnySpec): string =>
 export const rewordForSystem = (text: string, spec: AnySpec | undefined): string => {
   if (spec === undefined || findSystem(spec) === undefined) return text;
   const advised = RULES.reduce((result, [from, to]) => result.replaceAll(from, to), text);
-  return rewordNames(rewordCalls(advised, spec), spec);
+  const named = advised.replace(/\bthe action ([\w$]+)/g, (whole, action) =>
+    findSystemStep(spec, action) ? nameStep(spec, action) : whole,
+  );
+  return rewordNames(rewordCalls(named, spec), spec);
 };
 
 export const rewordLines = (lines: readonly string[], spec: AnySpec | undefined): string[] =>

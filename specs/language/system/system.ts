@@ -4,12 +4,14 @@
 //     validate/         rejects a malformed declaration, and gives the `SystemDefinition` (definition.ts)
 //     compile/          turns that into an ordinary spec
 //     context.ts        the `me` of a handler, in the check and in a running node
+import { MUTATE_NODES } from "../node-changes.ts";
 import { DECLARED } from "../spec.ts";
 import { SpecError } from "../spec-error.ts";
 import { rejectUnknownMembers } from "../unknown-members.ts";
 import { buildClock } from "./clock.ts";
 import { compileSystem } from "./compile/compile-system.ts";
 import { type NodeKind, SYSTEM, type SystemDefinition, type Untyped } from "./definition.ts";
+import { mutateNodes } from "./mutate-nodes.ts";
 import { addRecompiler, type Recompile } from "./recompile.ts";
 import type { MessageTypes, RequireNamedNodes, System } from "./system-types.ts";
 import { buildFaults } from "./validate/faults.ts";
@@ -51,6 +53,7 @@ const createSystem = (declared: Untyped, kinds: readonly NodeKind[]): Untyped =>
     const compile: Recompile = (given, change) => ({
       ...compileSystem(given, change(claims)),
       [SYSTEM]: given,
+      [MUTATE_NODES]: mutateNodes,
       [DECLARED]: location,
     });
     return addRecompiler(

@@ -100,6 +100,19 @@ test("workers and a resumed checkpoint give the states of a plain search", async
   expect(getStates(resumed)).toBe(states);
 });
 
+test("a checkpoint is not resumed after an edit of a handler", async () => {
+  const run = createRunner({
+    "shop.js": SHOP,
+    "edited.js": SHOP.replace("me.sold === 0", "me.sold < 2"),
+  });
+  await run(...EXACT, "--checkpoint", "saved", "--states", "20");
+  const { stdout, stderr } = await run(...EXACT.with(1, "edited.js#one"), "--checkpoint", "saved");
+  expect(stdout + stderr).toContain(
+    "belongs to a different search: server's handler of Ask differs",
+  );
+  expect(stdout + stderr).not.toMatch(FOREIGN_TERMS);
+});
+
 test("prove refuses a system, and says what to use", async () => {
   const { stdout, status } = await createRunner({ "shop.js": SHOP })("prove", "shop.js#one");
   expect(stdout).toContain("a system cannot be proved for every size. Use quorate check");

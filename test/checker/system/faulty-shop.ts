@@ -50,7 +50,7 @@ export const shop = ({ bug = "none", clients = 1 }) => {
 };
 export const one = instance(shop, { bug: "none", clients: 1 });
 export const eager = mutant(one, "the server sells again", {
-  nodes: { server: { on: { Ask(me) { me.sold = Math.min(me.sold + 1, 2); } } } },
+  nodes: { server: { on: { Ask(me, m) { me.sold = Math.min(me.sold + 1, 2); me.send(m.from, { type: "Ok" }); } } } },
   breaks: "soldOnce",
 });
 `;

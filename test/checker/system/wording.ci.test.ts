@@ -76,3 +76,37 @@ test("a counter that nodes share is an error at its line, though the search noti
   expect(stdout).toContain("shop.js:11: total is outside the node");
   expect(status).toBe(2);
 });
+
+test.for([
+  ["an argument that is no type", "args: { attempt: Try }", "args: { attempt: 3 }"],
+  ["a field that is no type", "volatile: { warm: boolean }", "volatile: { warm: false }"],
+  [
+    "an initial value outside its type",
+    "volatile: { warm: boolean }",
+    "volatile: { warm: boolean }, init: { sold: 7 }",
+  ],
+  [
+    "a guard that returns nothing",
+    'guard: (me) => !me.waiting && bug !== "refuses"',
+    "guard: (me) => { me.waiting; }",
+  ],
+  [
+    "a guard that writes",
+    'guard: (me) => !me.waiting && bug !== "refuses"',
+    "guard: (me) => (me.waiting = true)",
+  ],
+  ["a message with a missing field", 'type: "Ask", attempt }', 'type: "Ask" }'],
+  [
+    "a message to an unknown node",
+    'me.send(m.from, { type: "Ok" });\n',
+    'me.send("nobody", { type: "Ok" });\n',
+  ],
+  ["a property that reads an unknown field", "s.server.sold <= 1", "s.server.sale <= 1"],
+  ["a goal that is no goal", "witnesses: {", "liveness: { served: () => true }, witnesses: {"],
+])("the error for %s uses the author's terms", async ([, before, after]) => {
+  expect(SHOP).toContain(before);
+  const project = createProject({ "shop.js": SHOP.replace(before, after) });
+  const { stdout, stderr, status } = await runCli(project, "check", "shop.js#one");
+  expect(stdout + stderr.split("TypeScript finds")[0]).not.toMatch(FOREIGN_TERMS);
+  expect(status).toBe(2);
+});
