@@ -77,6 +77,8 @@ const listTriggers = (model: Model): Premise[] => {
   if (model.liveness.length === 0) return [];
   const state = findInitialState(model);
   return model.liveness.flatMap(({ name, of }) => {
+    // The author of a system has not written the goal of an `until`, and no call needs to wait.
+    if ("until" in (model.spec.liveness?.[name] ?? {})) return [];
     const location = () => `liveness property ${name}`;
     const { kind } = callSpec(location, "predicate", () => of(state), [state]);
     return kind === "leadsTo" ? [{ name, holds: (s) => of(s).raised, isTrigger: true }] : [];

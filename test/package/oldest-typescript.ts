@@ -1,5 +1,5 @@
 // Compiles the manual's examples and a published spec with the oldest supported TypeScript.
-// Older compilers cannot infer the steps of a `program`, so those examples have their own minimum.
+// Older compilers cannot infer the steps of a `program` or a `system`, so those examples have their own minimum.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { blocksOf, textOf } from "../docs/pages.ts";
@@ -28,11 +28,11 @@ const examples = new Map(
     .map(({ name, text }) => [name, text]),
 );
 
-/** Whether an example imports `program`, itself or through another example. */
+/** Whether an example imports `program` or `system`, itself or through another example. */
 const usesProgram = (name: string): boolean => {
   const text = examples.get(name) ?? "";
   return (
-    /import \{[^}]*\bprogram\b[^}]*\} from "quorate/.test(text) ||
+    /import \{[^}]*\b(program|system)\b[^}]*\} from "quorate/.test(text) ||
     [...text.matchAll(/from "\.\/([^"]+)"/g)].some(([, imported]) => usesProgram(imported))
   );
 };

@@ -187,7 +187,8 @@ type SelfParam<W> = W extends string ? unknown : { self: ValueOf<W> };
 type KeyParam<Key> = Key extends [infer K] ? { key: K } : unknown;
 type Callbacks<H extends { guard?: unknown; effect: unknown }> = Partial<Pick<H, "guard" | "effect">>;
 
-type InferredKind<M, W, F, C, TN extends string, T, E, RN extends string, A, R> = {
+/** The `KindTypes` of one call of `node`. It is exported so that declaration files need not spell it out. */
+export type InferredKind<M, W, F, C, TN extends string, T, E, RN extends string, A, R> = {
   who: W;
   fields: F;
   actions: {

@@ -33,6 +33,11 @@ test.for<[mistake: string, declare: () => unknown, error: string]>([
     () => system({ name: "s", version: "2" }),
     "s.version: expected a whole number",
   ],
+  [
+    "an instance without spec",
+    () => instance(() => system({ name: "s" }).node("a", {}), {}),
+    "add .spec(",
+  ],
   ["no node", () => system({ name: "s" }).spec({}), "s: a system needs a node"],
   ["opaque values as nodes", () => system({ name: "s" }).node(Token, {}), "s: node takes a name"],
   ["a node without members", () => system({ name: "s" }).node("a"), "s.a: expected an object"],

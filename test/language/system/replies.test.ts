@@ -77,6 +77,10 @@ test.for<[string, Untyped, string]>([
   expect(await checkRequest({ effect() {}, until, mayNeverReply: true })).toContain(error);
 });
 
+test("an until that is always true at once is verified", async () => {
+  expect(await checkRequest({ effect() {}, until: () => true })).toBe("verified");
+});
+
 describe("the goal of an until", () => {
   const Client = ids("client", 1);
   const call = ({ retries = false, mayNeverReply = false, faults = {} }) =>
