@@ -91,6 +91,7 @@ export const catalogue: readonly Protocol[] = [
   { protocol: "raft-rejoin", family: "consensus", load: () => import("./consensus/raft/raft-rejoin.instances.ts") },
   { protocol: "paxos-progress", family: "consensus", load: () => import("./consensus/paxos/paxos-progress.instances.ts") },
   { protocol: "raft-progress", family: "consensus", load: () => import("./consensus/raft/raft-progress.instances.ts") },
+  { protocol: "small-raft", family: "consensus", load: () => import("./consensus/small-raft.instances.ts") },
 
   {
     protocol: "quorum-overlap",

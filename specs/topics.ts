@@ -101,6 +101,12 @@ export const topics: readonly Topic[] = [
     ],
   },
   {
+    name: "small-raft",
+    title: "A small Raft",
+    aliases: ["minimal Raft", "Raft as a system"],
+    specs: [{ name: "small-raft", quick: "two", description: "a short Raft whose handlers are checked, and also run" }],
+  },
+  {
     name: "raft",
     title: "Raft",
     aliases: ["etcd", "state machine replication", "SMR", "joint consensus", "pre-vote", "read index"],

@@ -1,15 +1,17 @@
 // The sizes at which the small Raft is checked, and mutants that each remove one of its rules.
 import { instancesOf, mutant } from "../language/index.ts";
-import { smallRaft } from "./small-raft.ts";
+import { type SmallRaft, smallRaft } from "./small-raft.ts";
 
 export { smallRaft };
 
-const instance = instancesOf(import.meta.url);
+const instanceOf = instancesOf(import.meta.url);
 
+const instance = (name: string, constants: SmallRaft) => instanceOf(smallRaft, constants, { name, engine: "merged" });
+
+export const two = instance("two", { nodes: 2, entries: 1 });
+export const three = instance("three", { nodes: 3, entries: 1 });
 /** With a batch of one, a follower can have a part of the leader's log. */
-export const two = instance(smallRaft, { nodes: 2, entries: 2, batch: 1 }, { name: "two" });
-export const three = instance(smallRaft, { nodes: 3, entries: 1 }, { name: "three" });
-export const twoEntries = instance(smallRaft, { nodes: 3, entries: 2 }, { name: "two-entries", default: false });
+export const twoEntries = instance("two-entries", { nodes: 2, entries: 2, batch: 1 });
 
 export const votesTwice = mutant(two, "a node votes for every candidate", {
   actions: { onAsk: { effect: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } },

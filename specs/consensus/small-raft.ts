@@ -23,7 +23,9 @@ export interface SmallRaft {
 }
 
 export const smallRaft = ({ nodes, entries = 1, terms = 2, batch = 1_000 }: SmallRaft) => {
-  const [Node, Term, Index, Value] = [ids("node", nodes), counter(terms), counter(entries), opaque("value", 2)];
+  const [Node, Term, Index] = [ids("node", nodes), counter(terms), counter(entries)];
+  // The terms tell the entries apart, so the exhaustive search needs only one value.
+  const Value = opaque("value", 1);
   const Entries = listOf(record({ term: Term, value: Value }), { atMost: entries });
   const messages = {
     Ask: { term: Term, lastTerm: Term, length: Index },
@@ -44,6 +46,10 @@ export const smallRaft = ({ nodes, entries = 1, terms = 2, batch = 1_000 }: Smal
   type Server = Me<typeof durable & typeof volatile, typeof messages, typeof Node>;
 
   const isMajority = (count: number) => 2 * count > Node.size;
+
+  /** Whether a log has the entry that a client was told of. */
+  const hasEntry = <V>(log: readonly { term: number; value: V }[], told: { index: number; term: number; value: V }) =>
+    log[told.index]?.term === told.term && log[told.index].value === told.value;
 
   /** Whoever hears of a higher term becomes a follower in it (section 5.1). */
   const observeTerm = (me: Server, term: number) => {
@@ -157,14 +163,12 @@ export const smallRaft = ({ nodes, entries = 1, terms = 2, batch = 1_000 }: Smal
           Node.every((a) => Node.count((b) => s.node[b].role === "leader" && s.node[b].term === s.node[a].term) <= 1),
         /** Every leader of the same or a later term has each value whose `append` was answered. */
         acknowledgedSurvives: (s) =>
-          s.history.append.every(({ index, term, value }) =>
-            Node.every((n) => s.node[n].role !== "leader" || s.node[n].term < term || s.node[n].log[index]?.value === value),
+          s.history.append.every((told) =>
+            Node.every((n) => s.node[n].role !== "leader" || s.node[n].term < told.term || hasEntry(s.node[n].log, told)),
           ),
         /** So `read` gives the acknowledged value on every node. */
         committedIsAcknowledged: (s) =>
-          s.history.append.every(({ index, value }) =>
-            Node.every((n) => s.node[n].commit <= index || s.node[n].log[index].value === value),
-          ),
+          s.history.append.every((told) => Node.every((n) => s.node[n].commit <= told.index || hasEntry(s.node[n].log, told))),
       },
       witnesses: { acknowledgedInSecondTerm: (s) => s.history.append.some(({ term }) => term === 2) },
     });

@@ -31,6 +31,7 @@ export const SETTINGS: Readonly<Record<string, Settings>> = {
   paxos: { maxStates: 200_000 },
   // Each generated mutant needs a proof of its recovery, which takes seconds on the larger instances.
   "paxos-progress": { maxStates: 20_000, instances: ["one-ballot"] },
+  "small-raft": { maxStates: 20_000, instances: ["two"] },
   "raft-progress": { maxStates: 20_000, instances: ["one-term"] },
   // Each search with instants takes several attempts, so these leave out the flawed instances.
   "timed-lease": { maxStates: 5_000, instances: ["fenced"] },
