@@ -11,7 +11,7 @@
 // Each climb gives the actions other weights, so that some have many faults and others few. All steps are
 // real steps of the reference semantics, taken with the counters raised.
 import { MAX_RAISED_COUNTER } from "../../../specs/language/types/raised-counters.ts";
-import type { Arguments, Model } from "../../model/definition/model.ts";
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { type CounterField, listRisingCounters } from "../../model/state/counters.ts";
 import { createRandom, type Random } from "../../platform/random.ts";
 import type { RaisedCounters } from "../../result.ts";
@@ -38,6 +38,8 @@ export interface ClimbPlan {
   readonly steps?: number;
   /** The number of steps after each climb. A request may raise a number at once, before it has had any effect. */
   readonly lastWalkLength?: number;
+  /** Returns a factor for the weight of an action in this run. */
+  readonly weigh?: (action: ModelAction, run: number) => number;
   /** Returns the choices that a step of this run tries, in order. */
   readonly selectChoices?: (
     choices: readonly Arguments[],
@@ -92,7 +94,10 @@ export class Climbs {
   }
 
   #drawWeights(random: Random): number[] {
-    return this.#model.actions.map(() => WEIGHTS[random.below(WEIGHTS.length)]);
+    const { weigh = () => 1 } = this.#plan;
+    return this.#model.actions.map(
+      (action) => WEIGHTS[random.below(WEIGHTS.length)] * weigh(action, this.#runs),
+    );
   }
 
   *#climb(

@@ -1,7 +1,8 @@
 // Random runs of a system with wide types (model/definition/wide-system.ts). Each counter, list, set and map gets climbs that
-// make it grow (../counters/climb.ts), and many short runs then try large arguments.
+// make it grow (../counters/climb.ts), and many short runs then try large arguments. Real nodes repeat each run.
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { findSystem } from "../../../specs/language/system/definition.ts";
+import { findSystemStep } from "../../../specs/language/system/steps.ts";
 import { listLargeArguments } from "../../model/definition/large-arguments.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { listAllNumbers } from "../../model/state/size-fields.ts";
@@ -10,6 +11,7 @@ import type { Untyped } from "../../runner/schema/schema.ts";
 import { type ClimbPlan, Climbs } from "../counters/climb.ts";
 import type { CounterRun, RunFailure } from "../counters/counter-run.ts";
 import { shortenRun } from "../counters/shorten-run.ts";
+import { repeatOnRealNodes } from "./real-nodes.ts";
 import { selectLargeChoices, selectSmallChoices } from "./select-choices.ts";
 
 const STEPS_PER_FIELD = 1_000;
@@ -25,7 +27,11 @@ export interface WideOutcome {
 /** `declared` is the spec that `model` is the wide form of. */
 export function* runWideSystem(model: Model, declared: AnySpec): Generator<void, WideOutcome> {
   const fields = listGrowingFields(model, declared);
-  const shared = { lastWalkLength: LAST_WALK_LENGTH };
+  const shared: Partial<ClimbPlan> = {
+    lastWalkLength: LAST_WALK_LENGTH,
+    weigh: (action, run) => weighAction(model, action.name, run),
+    confirm: (run) => repeatOnRealNodes(model, findSystem(declared)!, run.steps),
+  };
   const steps = Math.min(Math.max(STEPS_PER_FIELD * fields.length, MIN_STEPS), MAX_STEPS);
   const climbs = new Climbs(model, { ...shared, fields, steps, selectChoices: selectSmallChoices });
   const shortRuns = new Climbs(model, {
@@ -38,6 +44,14 @@ export function* runWideSystem(model: Model, declared: AnySpec): Generator<void,
   const summary = { ...climbs.summary, runs: climbs.summary.runs + shortRuns.summary.runs };
   return found === undefined ? { summary } : { summary, failing: yield* shortenRun(...found) };
 }
+
+/** Faults and old messages keep a system from getting far, so two runs in three have few of them. */
+const weighAction = ({ spec }: Model, action: string, run: number): number => {
+  if (run % 3 === 2) return 1;
+  const { type } = findSystemStep(spec, action)!;
+  if (type === "on") return 8;
+  return ["restart", "stop", "duplicate"].includes(type) ? 0.1 : 1;
+};
 
 const listGrowingFields = ({ variables }: Model, declared: AnySpec): ClimbPlan["fields"] => {
   const kinds = findSystem(declared)!.kinds.map(({ name }) => name);
