@@ -19,6 +19,7 @@ import { benchHistories } from "./histories.ts";
 import { benchLockstep } from "./lockstep.ts";
 import { benchLogs } from "./logs.ts";
 import { benchElections, benchMerged } from "./merged.ts";
+import { benchNodeSteps } from "./node-steps.ts";
 import { preparePeers } from "./peers.ts";
 import { benchPlanSpeed } from "./plans.ts";
 import { benchRealistic } from "./realistic.ts";
@@ -49,6 +50,8 @@ if (values.only === "codecs" || values.only === "") console.log(`${benchCodecs()
 if (values.only === "codecs") process.exit();
 if (values.only === "lockstep" || values.only === "") console.log(`${await benchLockstep()}\n`);
 if (values.only === "lockstep") process.exit();
+if (values.only === "node-steps" || values.only === "") console.log(`${await benchNodeSteps()}\n`);
+if (values.only === "node-steps") process.exit();
 if (values.only === "slow-paths" || values.only === "") console.log(`${await benchSlowPaths()}\n`);
 if (values.only === "slow-paths") process.exit();
 if (values.only === "database" || values.only === "") console.log(`${await benchDatabase()}\n`);

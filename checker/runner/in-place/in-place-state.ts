@@ -30,6 +30,7 @@ import {
 import type { ListSchema, SparseMapSchema, Untyped } from "../schema/schema.ts";
 import { isValueOf, normalize } from "../schema/values.ts";
 import type { Variables } from "../schema/variables.ts";
+import { createQueue, isQueue, MIN_QUEUE_LENGTH } from "../state/long-queue.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { isDefaultEntry, NO_ENTRY } from "../state/sparse-map.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
@@ -100,6 +101,7 @@ export class InPlaceState<Action extends InPlaceAction = InPlaceAction> {
 
   /** Runs the action's effect. If that throws, the state stays as it was. */
   apply(action: Action, args: Arguments): void {
+    this.#convertLongQueues();
     this.#log.clear();
     this.#dropDefaultEntries();
     forgetSparseLocations();
@@ -134,6 +136,16 @@ export class InPlaceState<Action extends InPlaceAction = InPlaceAction> {
   /** Returns the state as a frozen plain state, which later steps do not change. It must have no sparse map. */
   snapshot(): PlainState {
     return this.#freeze(this.#root);
+  }
+
+  /** A long list of a running node that the last effect has shifted will probably be shifted again. */
+  #convertLongQueues(): void {
+    for (const { place, shifted } of this.#log.oldValues.values()) {
+      const { container, location, parent, name } = place;
+      if (shifted === 0 || (location.type as ListSchema).atMost !== Infinity) continue;
+      if (container.length >= MIN_QUEUE_LENGTH && !isQueue(container) && !isReplaced(place))
+        parent!.container[name] = createQueue(container);
+    }
   }
 
   /** Reaching an entry stores it. Otherwise each lookup of an unknown key would cost memory for good. */

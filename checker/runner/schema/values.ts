@@ -112,6 +112,9 @@ export const isValueOf = (schema: Schema, value: Untyped): boolean =>
 export const canonicalize = (schema: Schema, value: Untyped): unknown => {
   if (isScalar(schema)) return canonicalizeScalar(schema, value);
   if (isCanonical(schema, value) || (value === null && schema.kind === "optional")) return value;
+  // An optional of an unlisted scalar is not a scalar itself, but its values need no interning.
+  if (schema.kind === "optional" && typeof value !== "object")
+    return canonicalize(schema.of, value);
   // A running node does not list the values of an optional counter or opaque value.
   if (schema.kind === "optional" && isScalar(schema.of as Schema))
     return canonicalize(schema.of as Schema, value);
