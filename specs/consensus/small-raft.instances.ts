@@ -16,6 +16,7 @@ export const twoEntries = instance("two-entries", { nodes: 2, entries: 2, batch:
 export const votesTwice = mutant(two, "a node votes for every candidate", {
   actions: { onAsk: { effect: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } },
   breaks: "oneLeaderPerTerm",
+  also: ["acknowledgedSurvives", "committedIsAcknowledged"],
 });
 
 export const ignoresLog = mutant(three, "a node votes for a candidate whose log is behind", {
@@ -31,6 +32,7 @@ export const ignoresLog = mutant(three, "a node votes for a candidate whose log 
     },
   },
   breaks: "acknowledgedSurvives",
+  also: ["committedIsAcknowledged"],
 });
 
 export const commitsAlone = mutant(three, "a leader commits what only it has stored", {
@@ -44,6 +46,7 @@ export const commitsAlone = mutant(three, "a leader commits what only it has sto
     },
   },
   breaks: "acknowledgedSurvives",
+  also: ["committedIsAcknowledged"],
 });
 
 export const keepsConflict = mutant(three, "a follower keeps an entry that conflicts with the leader's", {
