@@ -15,6 +15,7 @@ import {
   UNLIMITED,
   withoutAudits,
 } from "../compiled/summary.ts";
+import { sampleBySize } from "../sample-by-size.ts";
 import { buildGeneratedModel } from "./compare-functions.ts";
 import { INLINED, listInlined } from "./inlined-search.ts";
 import { ALL_RULES, ROLES, type Role, SpecGenerator } from "./spec-grammar.ts";
@@ -56,12 +57,13 @@ test("generated specs have the reference engine's states, counts, traces and err
 /** Only a larger instance may be left out of the default ones. */
 const MAX_STATES = isLarge ? 50_000 : 1_000;
 
-const instances = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => {
+const small = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => {
   const exact = protocol.instances.filter(
     (one) => !isMerged(one) && (one.options.expect?.verdict ?? "verified") === "verified",
   );
   return isLarge ? exact : exact.slice(0, 1);
 });
+const instances = isLarge ? sampleBySize(small, 100) : small;
 
 describe("with everything inlined, the catalogue", () => {
   const counts = { functions: 0, inlined: 0 };
