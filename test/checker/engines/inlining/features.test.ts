@@ -16,6 +16,7 @@ import {
   instant,
   listOf,
   loses,
+  mapOf,
   optional,
   range,
   record,
@@ -47,6 +48,27 @@ const ELECTION = declare({
 
 test("an inlined action stops at the bound of a counter", () => {
   expect(searchInlined(buildModel(ELECTION))).toMatch(/stand/);
+});
+
+test("the bound of counters in maps and optional records is inlined", () => {
+  const Node = range(0, 1);
+  const voting = declare({
+    state: { node: mapOf(Node, record({ vote: optional(record({ term: Term })) })) },
+    init: { node: { vote: null } },
+    actions: {
+      vote: {
+        role: "timeout",
+        params: { n: Node },
+        effect: (s: Untyped, { n }: Untyped) => {
+          s.node[n].vote = { term: (s.node[n].vote?.term ?? 0) + 1 };
+        },
+      },
+    },
+  });
+  const model = buildModel(voting);
+  const search = createCompiledSearch(model, INLINED);
+  expect(summarizeSearch(model, search, runToEnd(search))).toEqual(runReference(model));
+  expect(search.costs!().map(({ inlined }) => inlined?.bails)).toEqual([0, 0]);
 });
 
 test("a quantifier over a counter bails while the counters have more values", () => {

@@ -25,6 +25,11 @@ const FIELDS: Readonly<Record<string, Field>> = {
       'me.broadcast({ type: "Copy", entry: me.log[0] ?? null });',
     ],
   },
+  vote: {
+    type: "optional(record({ term: counter(1) }))",
+    tests: ["me.vote === null"],
+    statements: ["me.vote = { term: (me.vote?.term ?? 0) + 1 };", "me.vote = null;"],
+  },
   seen: {
     type: "setOf(Peer)",
     tests: ["!me.seen.has(me.id)", "me.seen.size < 2"],
