@@ -20,7 +20,7 @@ import {
   type StoredHeader,
 } from "./stored-header.ts";
 import { compareTypes, type StoredRecord } from "./stored-types.ts";
-import { addInitialValues, pickUnknown, restoreUnknown } from "./stored-values.ts";
+import { addInitialValues, findMisfits, pickUnknown, restoreUnknown } from "./stored-values.ts";
 
 /** After a rollback: the fields in which a later release had stored more than this one can hold. */
 interface SetAside {
@@ -132,6 +132,12 @@ export class StoredNode {
           throw new RangeError("it must return the new fields, and must not be async.");
       }
       this.#load(migrated);
+      // `{ ...old }` alone would empty a renamed optional field in silence.
+      const { unknown, missing } = findMisfits(this.#header.types, migrated);
+      if (unknown.size > 0 && missing.size > 0)
+        throw new RangeError(
+          `its result still has ${[...unknown].join(", ")}, and lacks ${[...missing].join(", ")}. Give each new field a value, or null.`,
+        );
     } catch (cause) {
       const why = cause instanceof Error ? cause.message : String(cause);
       throw new RangeError(`migrate[${from}] of ${name} has failed: ${why}`, { cause });

@@ -20,28 +20,36 @@ const findField = ({ fields }: StoredRecord, name: string): StoredType | undefin
 const indexByKey = (pairs: readonly Pair[]): Map<string, Untyped> =>
   new Map(pairs.map(([key, row]) => [toJsonText(key), row]));
 
+/** The names of the fields, at any depth, in which a value differs from its type. */
+interface Misfits {
+  /** They are not in the type, and are not null. */
+  readonly unknown: Set<string>;
+  readonly missing: Set<string>;
+}
+
 /**
  * Returns a text that is the same for two values if a release with this type cannot tell them apart.
- * `onUnknown` is called for each field that has a value, but is not in the type.
+ * It notes the value's `misfits` on the way.
  */
-const summarize = (type: StoredType, value: Untyped, onUnknown?: () => void): string => {
+const summarize = (type: StoredType, value: Untyped, misfits?: Misfits): string => {
   const summarizeAll = (of: StoredType, items: unknown[]) =>
-    items.map((item) => summarize(of, item, onUnknown));
+    items.map((item) => summarize(of, item, misfits));
   if (typeof value !== "object" || value === null || type.kind === "scalar")
     return toJsonText(value ?? null);
   switch (type.kind) {
     case "record": {
-      if (Object.keys(value).some((name) => !findField(type, name) && value[name] !== null))
-        onUnknown?.();
       const fields = Object.entries(type.fields);
-      return `{${fields.map(([name, field]) => summarize(field, value[name], onUnknown))}}`;
+      for (const name of Object.keys(value))
+        if (!findField(type, name) && (value[name] ?? null) !== null) misfits?.unknown.add(name);
+      for (const [name] of fields) if (value[name] === undefined) misfits?.missing.add(name);
+      return `{${fields.map(([name, field]) => summarize(field, value[name], misfits))}}`;
     }
     case "variants": {
       const { type: tag, ...fields } = value;
-      return JSON.stringify(tag) + summarize(type.shapes[tag], fields, onUnknown);
+      return JSON.stringify(tag) + summarize(type.shapes[tag], fields, misfits);
     }
     case "tuple":
-      return `[${type.items.map((item, i) => summarize(item, value[i], onUnknown))}]`;
+      return `[${type.items.map((item, i) => summarize(item, value[i], misfits))}]`;
     case "listOf":
       return `[${summarizeAll(type.of, value)}]`;
     case "setOf":
@@ -50,23 +58,24 @@ const summarize = (type: StoredType, value: Untyped, onUnknown?: () => void): st
     case "mapOf":
     case "partialMapOf": {
       const rows = [...indexByKey(value)];
-      return `[${rows.map(([key, row]) => `${key}:${summarize(type.of, row, onUnknown)}`).sort()}]`;
+      return `[${rows.map(([key, row]) => `${key}:${summarize(type.of, row, misfits)}`).sort()}]`;
     }
     default:
-      return summarize(type.of, value, onUnknown);
+      return summarize(type.of, value, misfits);
   }
+};
+
+export const findMisfits = (type: StoredType, value: unknown): Misfits => {
+  const misfits = { unknown: new Set<string>(), missing: new Set<string>() };
+  summarize(type, value, misfits);
+  return misfits;
 };
 
 /** Returns those of a node's fields that a release with these types cannot hold in full. */
 export const pickUnknown = (types: StoredRecord, fields: Named): Named => {
   const isUnknown = ([name, value]: [string, unknown]): boolean => {
     const type = findField(types, name);
-    let hasUnknown = type === undefined;
-    if (type !== undefined)
-      summarize(type, value, () => {
-        hasUnknown = true;
-      });
-    return hasUnknown;
+    return type === undefined || findMisfits(type, value).unknown.size > 0;
   };
   return Object.fromEntries(Object.entries(fields).filter(isUnknown));
 };

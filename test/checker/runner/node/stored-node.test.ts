@@ -167,6 +167,14 @@ describe("a migration", () => {
     expect(deploy(first, first, second, second).fields).toEqual({ b: 3 });
   });
 
+  test("that does not fill a renamed optional field is refused", () => {
+    const before = { durable: { a: optional(Small) }, init: { a: 4 } };
+    const rename = (one: (old: Untyped) => object) =>
+      deploy(before, { durable: { b: optional(Small) }, version: 2, migrate: { 1: one } }).fields;
+    expect(() => rename((old) => ({ ...old }))).toThrow("still has a, and lacks b");
+    expect(rename((old) => ({ ...old, b: old.a }))).toEqual({ b: 4 });
+  });
+
   test("is one of a chain, from the log's version on", () => {
     const migrate = { ...second.migrate, 3: ({ b }: Untyped) => ({ c: 2 * b }) };
     const fourth = { durable: { c: Small }, version: 4, migrate };
