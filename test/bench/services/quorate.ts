@@ -19,7 +19,7 @@ const { keyValue } = await built<typeof import("../../../impl/storage/key-value/
   "storage/key-value/key-value.js",
 );
 
-interface Client {
+export interface Client {
   put(command: {
     readonly key: string;
     readonly value: string;
@@ -106,7 +106,7 @@ export const startService = async (
   };
 };
 
-const timeOperations = async (
+export const timeOperations = async (
   clients: readonly Client[],
   { operation, inFlight, seconds, at }: Load,
 ): Promise<Timings> => {

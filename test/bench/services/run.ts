@@ -15,6 +15,7 @@ import { measureRecovery } from "./recovery.ts";
 import { benchAgainstRelease } from "./release.ts";
 import { benchRestarts } from "./restart.ts";
 import { KEYS, type Load, type Service, VALUE } from "./service.ts";
+import { benchSmallRaft } from "./small-raft.ts";
 
 const IN_FLIGHT = [1, 16, 64, 512, 1_000];
 const WARM_UP_SECONDS = 3;
@@ -179,6 +180,7 @@ export const benchServices = async (
       for (const line of await measureRecovery(name, mkdtempSync(join(folder, "data-")), 2))
         console.log(line);
     const createFolder = () => mkdtempSync(join(folder, "data-"));
+    await benchSmallRaft(only, seconds, createFolder);
     await benchRestarts(only, createFolder);
     await benchGrowth(only, createFolder);
     await benchAgainstRelease(only, seconds, createFolder, release);
