@@ -91,6 +91,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
       "how-to/backups",
       "how-to/operations",
       "how-to/replace-a-disk",
+      "how-to/run-a-system",
       "how-to/state-machines",
       "reference/command-line-services",
       "reference/implementations",
