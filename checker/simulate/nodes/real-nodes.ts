@@ -6,6 +6,7 @@
 //     resend(key=order4)     that timer, which must be running
 //     shopRestarts()         nothing: a new node reads the records that the old one has saved
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { readNodeClock } from "../../../specs/language/system/compile/clock.ts";
 import {
   findSystem,
   getFields,
@@ -29,7 +30,8 @@ export const repeatOnRealNodes = (
   declared: SystemDefinition,
   steps: readonly RunStep[],
 ): void => {
-  const nodes = new RealNodes(model, declared);
+  if (steps.length === 0) return;
+  const nodes = new RealNodes(model, declared, readNodeClock(declared, steps[0].before, {}));
   for (const step of steps) {
     const difference = nodes.take(step);
     if (difference === undefined) continue;
@@ -53,8 +55,11 @@ class RealNodes {
   /** What the next calls of a node's `random` return. */
   #draws: number[] = [];
   #calls = 0;
+  /** The clock of the node that takes the next step, if the system has one. */
+  #nowMs: number | undefined;
 
-  constructor(model: Model, declared: SystemDefinition) {
+  constructor(model: Model, declared: SystemDefinition, startMs: number | undefined) {
+    this.#nowMs = startMs;
     this.#model = model;
     this.#wide = findSystem(model.spec)!;
     this.#declared = declared;
@@ -70,6 +75,7 @@ class RealNodes {
     const { m, self }: Untyped = taken.args;
     const id = step.type === "on" ? m.to : self;
     const name = nameNode(kind, id);
+    this.#nowMs = readNodeClock(this.#declared, taken.before, taken.args);
     if ("label" in step) {
       const refusal = this.#handle(name, step, taken);
       if (refusal !== undefined) return refusal;
@@ -84,7 +90,10 @@ class RealNodes {
   }
 
   #start(name: string): void {
-    const core = new NodeCore(this.#declared, name, { random: () => this.#draws.shift() ?? 0 });
+    const core = new NodeCore(this.#declared, name, {
+      random: () => this.#draws.shift() ?? 0,
+      now: () => this.#nowMs!,
+    });
     const records = this.#records.get(name) ?? [];
     for (const record of records) core.replay(JSON.parse(record));
     this.#cores.set(name, core);
