@@ -76,6 +76,16 @@ test.for<[mistake: string, declare: () => unknown, error: string]>([
     declareNode({ durable: { rows: mapOf(Client, { ok: boolean }) } }),
     "s.a.durable.rows: expected a type, but got an object. Wrap",
   ],
+  [
+    "a message with an entry for every key",
+    declareMessage({ ...PING, all: mapOf(Token, boolean) }),
+    "s.messages.Ping.all: token has no end",
+  ],
+  [
+    "a row with an entry for every number",
+    declareNode({ durable: { x: optional(mapOf(counter(1), boolean)) } }),
+    "Use partialMapOf",
+  ],
   ["a ghost", declareNode({ durable: { seen: ghost({ ok: boolean }) } }), "a system has no ghosts"],
   [
     "a field called id",
@@ -253,6 +263,12 @@ test.for<[mistake: string, declare: () => unknown, error: string]>([
   ],
 ])("system rejects %s", ([, declare, error]) => {
   expect(declare).toThrow(error);
+});
+
+test("a field of a node may be a map from an opaque type", () => {
+  expect(
+    declareNode({ durable: { seen: mapOf(Token, mapOf(counter(1), boolean)) } }),
+  ).not.toThrow();
 });
 
 test("when: false leaves out a timer or a request, which other code may still name", () => {

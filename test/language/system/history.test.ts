@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
 import {
   type AnySpec,
   boolean,
@@ -85,6 +86,13 @@ describe("an entry that is repeated many times", () => {
     ["a constant", (s) => s.history.book.count((r: Untyped) => r.kind === 1) <= MAX_BOOKINGS],
   ])("is counted beyond %s that a property compares with", async ([, holds]) => {
     expect((await checkSpec(hall(4, 4, holds))).verdict).toBe("violated");
+  });
+
+  test("is counted further by the random runs that end a check", async () => {
+    const isFew = (s: Untyped) => s.history.book.size <= 12;
+    expect((await check(instance(() => hall(1, 15, (s) => isFew(s)), {}))).verdict).toBe(
+      "violated",
+    );
   });
 
   test("raises no false alarm beyond the limit of the count, which the result names", async () => {

@@ -13,6 +13,7 @@ import {
   opaque,
   optional,
   partialMapOf,
+  type Read,
   record,
   setOf,
   system,
@@ -42,6 +43,7 @@ const messages = {
 } as const;
 
 const bump = (me: Me<typeof fields>): void => void me.count++;
+const isIdle = (me: Read<typeof fields>): boolean => me.phase === "idle";
 const sync = (me: Me<typeof fields, typeof messages, "shop">): void => {
   me.resetTimer("idle");
   if (me.current !== null) me.broadcast({ type: "Sync", log: me.log, row: me.current });
@@ -73,7 +75,7 @@ export const shop = ({ retries }: { retries: boolean }) =>
             me.current.tries++;
             me.last = { type: "Put", order };
             me.log = log;
-            bump(me);
+            if (isIdle(me)) bump(me);
             sync(me);
           },
         },
@@ -99,7 +101,7 @@ export const shop = ({ retries }: { retries: boolean }) =>
           },
         },
         idle: { after: 10, choose: { ok: boolean }, effect: (me, { ok }) => void (ok && me.resetTimer("idle")) },
-        resend: { when: retries, every: 10, effect: (me) => sync(me) },
+        resend: { when: retries, every: 10, guard: isIdle, effect: (me) => sync(me) },
       },
     })
     .node(Client, {

@@ -1,7 +1,9 @@
 // The tests that the parts of a declaration share. A system may run without a type check, so each of them is also a rule of
 // system-types.ts. `location` starts the message, as in `shop.bank.durable`.
 import { SpecError } from "../../spec-error.ts";
+import { isDeclaredPartial } from "../../types/map-type.ts";
 import type { Named, Untyped } from "../definition.ts";
+import { isOpaque } from "../opaque.ts";
 
 /** A value under one of these names would be lost, because every JavaScript object gives it a meaning. */
 const SPECIAL_NAMES = ["__proto__", "constructor", "then"];
@@ -52,12 +54,35 @@ const validateType = (location: string, declared: Untyped): void => {
   }
 };
 
+const isEndless = (type: Untyped): boolean => isOpaque(type) || type.bound !== undefined;
+
+/** Lists the types in a node's field that are stored as a whole. Its records and maps are stored by their parts. */
+const listWholeTypes = (type: Untyped): Untyped[] => {
+  if (type.kind === "record") return Object.values(type.fields).flatMap(listWholeTypes);
+  return type.kind === "map" ? listWholeTypes(type.values) : [type];
+};
+
+/** The check can list all keys of an `opaque` or a `counter`, so it would pass a value that no running node can hold. */
+const rejectEndlessValues = (location: string, whole: Untyped): void => {
+  for (const type of listNestedTypes(whole)) {
+    if (type.kind === "map" && !isDeclaredPartial(type) && isEndless(type.keys))
+      throw new SpecError(
+        `${location}: ${type.keys.title} has no end in a running node, so a row or a message cannot have all its keys. Use partialMapOf.`,
+      );
+    if (type.kind === "subsets" && isEndless(type.of))
+      throw new SpecError(
+        `${location}: ${type.of.title} has no end in a running node, so its subsets cannot be listed. Use setOf.`,
+      );
+  }
+};
+
 /** Validates an object of types. `reserved` says for some names what already has them. */
-export const validateTypes = (location: string, types: unknown, reserved: Named<string> = {}): void => {
+export const validateTypes = (location: string, types: unknown, reserved: Named<string> = {}, areNodeFields = false): void => {
   for (const [name, type] of Object.entries(requireObject(location, types, "{ count: counter(2) }"))) {
     validateName(location, name);
     if (Object.hasOwn(reserved, name))
       throw new SpecError(`${location}: the name "${name}" is taken by ${reserved[name]}. Choose another one.`);
     validateType(`${location}.${name}`, type);
+    for (const whole of areNodeFields ? listWholeTypes(type) : [type]) rejectEndlessValues(`${location}.${name}`, whole);
   }
 };

@@ -72,8 +72,8 @@ const selectByWhen = (handlers: Named, isKept: boolean): Named =>
 
 const validateFields = (location: string, kind: NodeKind): void => {
   const { durable, volatile, init } = kind;
-  validateTypes(`${location}.durable`, durable, RESERVED_FIELDS);
-  validateTypes(`${location}.volatile`, volatile, { ...RESERVED_FIELDS, ...mapValues(durable, () => "a durable field") });
+  validateTypes(`${location}.durable`, durable, RESERVED_FIELDS, true);
+  validateTypes(`${location}.volatile`, volatile, { ...RESERVED_FIELDS, ...mapValues(durable, () => "a durable field") }, true);
   const fields = getFields(kind);
   rejectUnknownMembers(`${location}.init`, requireObject(`${location}.init`, init, "{ stock: 2 }"), Object.keys(fields));
   for (const [name, type] of Object.entries(fields)) getInitialValue(type, init[name], `${location}.${name}`);
