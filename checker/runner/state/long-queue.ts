@@ -31,12 +31,14 @@ export const createQueue = (items: Untyped[]): unknown[] => {
     return first;
   };
   // A step that is taken back returns what it has shifted.
-  const unshift = (...added: unknown[]): number => {
+  function unshift(this: unknown[], ...added: unknown[]): number {
+    // A draft of the queue must see each write.
+    if (this !== queue) return Array.prototype.unshift.apply(this, added);
     if (added.length === 1 && start > 0) items[--start] = added[0];
     else items.splice(start, 0, ...added);
     return items.length - start;
-  };
-  const queue = new Proxy(items, {
+  }
+  const queue: unknown[] = new Proxy(items, {
     get: (_, name) => {
       if (name === "length") return items.length - start;
       if (name === "shift") return shift;
