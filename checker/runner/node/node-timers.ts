@@ -3,7 +3,7 @@
 import type { NodeKind } from "../../../specs/language/system/definition.ts";
 import type { Edit } from "../in-place/edits.ts";
 import { hasMissingKeys, isSparseMap, type MapSchema, type Untyped } from "../schema/schema.ts";
-import { isDefaultEntry, listKeys, SORTED_KEYS } from "../state/sparse-map.ts";
+import { listKeys, SORTED_KEYS } from "../state/sparse-map.ts";
 import type { Conditions } from "./conditions.ts";
 import { getKey, type NodeState } from "./node-state.ts";
 import type { Reader } from "./read-tracker.ts";
@@ -96,12 +96,11 @@ export class NodeTimers {
     return isSparseMap(map) ? listKeys(rows[SORTED_KEYS]) : map.keys.values;
   }
 
-  /** A `mapOf` with endlessly many keys has only those whose entry differs from the initial one. */
   #hasRow({ name, key }: Timer): boolean {
     const map = this.findMap(name);
     if (map === undefined) return true;
     const row = this.#state.fields[this.#kind.timers[name].forEach][key as Untyped];
-    return isSparseMap(map) ? !isDefaultEntry(map, row) : row !== null || !hasMissingKeys(map);
+    return row !== null || !hasMissingKeys(map);
   }
 
   #doubt(name: string, key: unknown): void {

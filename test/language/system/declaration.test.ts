@@ -159,6 +159,14 @@ test.for<[mistake: string, declare: () => unknown, error: string]>([
     "a field that is a map; did you mean rows?",
   ],
   [
+    "a timer for every possible key",
+    declareNode({
+      durable: { rows: mapOf(Token, boolean) },
+      timers: { t: { effect, every: 1, forEach: "rows" } },
+    }),
+    "s.a.timers.t.forEach: rows is a mapOf, which has every possible key",
+  ],
+  [
     "a chosen token",
     declareTimer({ every: 1, choose: { x: Token } }),
     "s.a.timers.t.choose.x: a running node cannot draw",

@@ -3,6 +3,7 @@ import { mapValues } from "../../generated.ts";
 import { suggestion } from "../../nearest.ts";
 import { INTERNAL } from "../../process-metadata.ts";
 import { SpecError } from "../../spec-error.ts";
+import { isDeclaredPartial } from "../../types/map-type.ts";
 import { rejectUnknownMembers } from "../../unknown-members.ts";
 import { OPERATIONS } from "../context.ts";
 import { getFields, type Named, type NodeKind, type Untyped } from "../definition.ts";
@@ -119,6 +120,14 @@ const isDelay = (delayMs: unknown): boolean => {
   return Number.isSafeInteger(min) && Number.isSafeInteger(max) && min > 0 && min <= max && more.length === 0;
 };
 
+/** The check would run a timer for each of its few keys, but a running node cannot have endlessly many. */
+const validateRows = (location: string, name: string, map: Untyped): void => {
+  if (isDeclaredPartial(map) || (!isOpaque(map.keys) && map.keys.bound === undefined)) return;
+  throw new SpecError(
+    `${location}: ${name} is a mapOf, which has every possible key, so a running node would need endlessly many timers. Declare it with partialMapOf.`,
+  );
+};
+
 const validateTimer = (location: string, timer: Untyped, kind: NodeKind): void => {
   validateHandler(location, timer, ["when", "forEach", "every", "after", "guard", "choose", "effect"]);
   const { forEach, every, after, choose } = timer;
@@ -131,7 +140,8 @@ const validateTimer = (location: string, timer: Untyped, kind: NodeKind): void =
     );
   const fields = getFields(kind);
   const maps = Object.keys(fields).filter((name) => fields[name].kind === "map");
-  if (forEach === undefined || maps.includes(forEach)) return;
+  if (forEach === undefined) return;
+  if (maps.includes(forEach)) return validateRows(`${location}.forEach`, forEach, fields[forEach]);
   const advice = suggestion(typeof forEach === "string" ? forEach : "?", maps, "maps");
   throw new SpecError(`${location}.forEach: expected the name of a field that is a map; ${advice}`);
 };
