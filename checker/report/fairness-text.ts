@@ -69,7 +69,10 @@ const describeLoopOfSystem = (
       createRemark(
         "this loop drops messages, because the check keeps only a few in flight. A real network may deliver them. To cover any number, pass --engine merged",
       ),
-    describeNeededFaults(why),
+    describeNeededFaults({
+      ...why,
+      ...(why.reliesOn && { reliesOn: why.reliesOn.map((name) => nameStep(spec, name)) }),
+    }),
     ...describeEnabledRequests(why),
     ...(describeStarvation(why, spec) ??
       (why.outrunTimers ? [] : [describeAwaitedSteps(why, spec)])),

@@ -83,10 +83,11 @@ export const describeRaisedCounters = ({ raisedCounters }: Result): string[] => 
   if (raisedCounters === undefined) return [];
   const { runs, cutRuns, highest } = raisedCounters;
   const cut = cutRuns > 0 ? `; ${cutRuns} outgrew another size` : "";
-  const ending = `, in ${formatCount(runs, "random run")}${cut}`;
-  const each = Object.entries(highest).map(
-    ([name, value]) => `${name.split("].").at(-1)} up to ${value}`,
-  );
+  const sample = `${formatCount(runs, "random run")}${cut}`;
+  const risen = Object.entries(highest).filter(([, value]) => value > 0);
+  if (risen.length === 0) return [sample];
+  const ending = `, in ${sample}`;
+  const each = risen.map(([name, value]) => `${name.split("].").at(-1)} up to ${value}`);
   const all = `counters up to ${Math.max(0, ...Object.values(highest))}`;
   return [joinNames([...new Set(each)]) + ending, all + ending];
 };

@@ -20,8 +20,7 @@ export const findTimerOfStep = (spec: AnySpec, action: string): HandlerStep | un
 
 /** `node` replaces the name of the kind, as in "client1's timer resend". Other specs keep their names. */
 export const nameStep = (spec: AnySpec | undefined, action: string, node?: string): string => {
-  const found = findSystemStep(spec, action);
-  const step = found?.type === "generated" ? (findTimerOfStep(spec!, action) ?? found) : found;
+  const step = findSystemStep(spec, action);
   if (step === undefined) return action;
   switch (step.type) {
     case "lose":
@@ -32,8 +31,11 @@ export const nameStep = (spec: AnySpec | undefined, action: string, node?: strin
       return `a restart of ${node ?? step.kind.name}`;
     case "stop":
       return `a stop of ${node ?? step.kind.name}`;
-    case "generated":
+    case "generated": {
+      const timer = findTimerOfStep(spec!, action);
+      if (timer) return `the wait of ${node ?? timer.kind.name}'s timer ${timer.label}`;
       return spec!.actions[action].clock ? "the passing of time" : splitWords(action);
+    }
     default:
       return `${node ?? step.kind.name}'s ${SECTION_NOUNS[step.type]} ${step.label}`;
   }

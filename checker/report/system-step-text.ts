@@ -98,7 +98,7 @@ const formatGeneratedStep = (step: Step, spec: AnySpec): string => {
       Object.values(args).map((value) => formatValue(value)),
     );
   const { node, row } = describeArguments(step, timer.kind, spec);
-  const event = action.endsWith("Runs") ? "runs on without a reset" : "is due";
+  const event = action.endsWith("Runs") ? "is running again after its reset" : "is due";
   return `${node}'s timer ${timer.label}${row} ${event}`;
 };
 

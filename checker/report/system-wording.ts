@@ -14,8 +14,10 @@ import { findSystemStep, isHandlerStep } from "../../specs/language/system/steps
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { DETERMINISM_ADVICE } from "../model/semantics/determinism.ts";
 import type { Result } from "../result.ts";
+import type { Untyped } from "../runner/schema/schema.ts";
 import { nameStep } from "./system-names.ts";
 import { isBookkeepingOfSystem } from "./system-replies.ts";
+import { formatCount } from "./text-layout.ts";
 
 type Rule = readonly [original: RegExp | string, replacement: string];
 
@@ -58,6 +60,7 @@ const NETWORK: readonly Rule[] = [
 
 const BOUNDS: readonly Rule[] = [
   [/\. To bound the number of faults, use a range and within/g, ""],
+  [/(the bound |(?<=steps? by ))lists\b/g, "the atMost of a list"],
   [/If a guard or within only/g, "If a condition only"],
   [
     /within or allow cuts off (.*?), which must happen\. Replace that bound by a counter/g,
@@ -81,6 +84,10 @@ const PROGRESS: readonly Rule[] = [
     ". If the design must reach its goal under steady requests, that is starvation",
   ],
   [/(?<='s request .*) is a request, which may never come/g, " may never come"],
+  [
+    /(?<='s timer .*) is possible only now and then, and weak fairness does not force such a step/g,
+    " keeps being reset or stopped, so it never fires",
+  ],
   [/has no fairness, so it need not happen/g, "need not happen"],
   [/, and weak fairness does not force such a step/g, ", so it need not happen"],
   [
@@ -97,6 +104,7 @@ const PROGRESS: readonly Rule[] = [
 
 const REPLIES: readonly Rule[] = [
   [/\bs\.waiting\.([\w$]+) is /g, "the calls of $1 without a reply are "],
+  [/ of setOf\(record\) satisf/g, " of the entries satisf"],
   [/, nth: 1(?=})/g, ""],
 ];
 
@@ -138,11 +146,21 @@ const rewordNames = (text: string, spec: AnySpec): string =>
     },
   );
 
+/** The capacity of an ordered network is that of each of its queues. */
+const nameCapacity = (text: string, { state }: AnySpec): string => {
+  const { atMost, discipline }: Untyped = state.network ?? {};
+  if (atMost === undefined) return text;
+  const capacity = `${formatCount(atMost, "message")} ${discipline === "ordered" ? "in each queue" : "in flight"}`;
+  return text
+    .replace(/(?<=up to +)the limit on messages in flight/g, capacity)
+    .replaceAll("the limit on messages in flight", `the limit of ${capacity}`);
+};
+
 /** Returns the text unchanged unless the spec is a system. */
 export const rewordForSystem = (text: string, spec: AnySpec | undefined): string => {
   if (spec === undefined || findSystem(spec) === undefined) return text;
   const advised = RULES.reduce((result, [from, to]) => result.replaceAll(from, to), text);
-  const named = advised.replace(/\bthe action ([\w$]+)/g, (whole, action) =>
+  const named = nameCapacity(advised, spec).replace(/\bthe action ([\w$]+)/g, (whole, action) =>
     findSystemStep(spec, action) ? nameStep(spec, action) : whole,
   );
   return rewordNames(rewordCalls(named, spec), spec);
