@@ -29,8 +29,12 @@ export const checkCutActions = async (
   const evidence = { ...before, seconds: before.seconds + seconds };
   if (typeof ending === "object") throw ending.thrown;
   if (value === undefined) return { ...evidence, ending };
-  if (value.names.length === 0) return evidence;
-  const steps = `every step of ${value.names.join(", ")}${value.isCertain ? "" : " that was tried"}`;
+  // The author may well keep an action out with `within` or `allow`.
+  const names = value.cuts.flatMap(({ action, cut }) =>
+    cut.bound === FAULT_BOUND ? action.name : [],
+  );
+  if (names.length === 0) return evidence;
+  const steps = `every step of ${names.join(", ")}${value.isCertain ? "" : " that was tried"}`;
   return {
     ...evidence,
     openReason: `${steps} goes beyond ${counters}, so what follows it is not checked. Raise the bound of that counter`,

@@ -3,6 +3,7 @@
 // goal or `terminal` would show that, and a pass without them must not claim "no deadlock".
 
 import type { Model, ModelAction } from "../model/definition/model.ts";
+import { isSystem } from "../model/definition/systems.ts";
 import { isProgress, mayBeProgress } from "../model/semantics/progress.ts";
 import { getFinishingGoal } from "../model/semantics/reachability.ts";
 import { isActionEnabled, listArguments } from "../model/semantics/step.ts";
@@ -20,6 +21,8 @@ export const noteHiddenDeadlocks = (model: Model, search: Search | undefined): C
   const hasGoals = Object.values(model.spec.liveness ?? {}).some(
     (goal) => Reflect.get(goal, "when") !== false,
   );
+  // A system may be idle anywhere, so its requests hide nothing.
+  if (isSystem(model)) return {};
   if (!model.deadlock || hasGoals || getFinishingGoal(model) !== undefined) return {};
   const requests = model.actions.filter((one) => one.role === "request" && mayBeProgress(one));
   if (requests.length === 0) return {};

@@ -1,7 +1,9 @@
 // The second half of the deadlock check of a spec that may be idle: it must not stop taking work that could
 // come forever. Like the check of finishing, this needs the graph of the states, so it follows the search.
+
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
+import { isSystem } from "../model/definition/systems.ts";
 import type { CheckOptions } from "../result.ts";
 import { runInSlices, runSearch } from "../search/run-search.ts";
 import type { Search } from "../search/search.ts";
@@ -26,6 +28,8 @@ export const checkRefusedWork = async (
   const { evidence, graph } = run;
   if (model.idle === undefined || !model.deadlock || evidence.merged?.refusesNoWork)
     return evidence;
+  // A node may refuse a request for good, as when it is sold out. Only its goals say what must happen.
+  if (isSystem(model)) return evidence;
   const { cause } = decideVerdict(model, evidence);
   const isPass = cause === "proof";
   const isWanted = isPass || cause === "open" || (cause === "violation" && options.keepGoing);

@@ -1,7 +1,9 @@
 // A check that an option or a limit turns off is named in the result, under `skipped`.
+
 import { getProgramChecks } from "../../specs/language/process-metadata.ts";
 import type { Model } from "../model/definition/model.ts";
 import { listEnabledProperties } from "../model/definition/properties.ts";
+import { isSystem } from "../model/definition/systems.ts";
 import type { CheckOptions, SkippedCheck } from "../result.ts";
 import type { Confirmation, Evidence } from "./evidence.ts";
 
@@ -55,7 +57,8 @@ export const listSkippedByOptions = (
     .filter((name) => evidence.properties[name]?.verdict === "unwitnessed")
     .map((name) => `the unreached witness ${name}`);
   add("witnesses", unreached, "it is optional in this instance");
-  if (evidence.strength === undefined)
+  // In a system, a handler that never runs is no mere note, and every engine looks for one (unused-handlers.ts).
+  if (evidence.strength === undefined && !isSystem(model))
     add("coverage", ["the coverage notes"], describePartialEngine(evidence, options));
   return skipped;
 };

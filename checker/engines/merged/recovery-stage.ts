@@ -328,7 +328,8 @@ export class Stage implements CalmRules {
    */
   #spreadObligations(): boolean {
     const { graph } = this;
-    if (this.#goal.kind !== "leadsTo" || this.#goal.scope.postponed.size === 0) return false;
+    const { postponed, stopsRequests } = this.#goal.scope;
+    if (this.#goal.kind !== "leadsTo" || postponed.size === 0 || stopsRequests) return false;
     const owing = [...this.#met.keys()].filter((state) => this.#mayOwe(state));
     for (const state of owing) {
       graph.visitSuccessors(state, (next) => {

@@ -14,12 +14,18 @@ export class Obstacle extends Error {
   /** Set if a run may go on forever: to the number that it exhausts, or to "timeouts". */
   readonly endless: NumberField | "timeouts" | undefined;
 
+  /** Set if the stages have only run out of room, in a step that is no timeout. */
+  isOutOfRoom = false;
+
   constructor(message: string, origin?: Entry, endless?: Obstacle["endless"]) {
     super(message);
     this.origin = origin;
     this.endless = endless;
   }
 }
+
+const createRoomObstacle = (message: string): Obstacle =>
+  Object.assign(new Obstacle(message), { isOutOfRoom: true });
 
 const getRoundKey = ({ round }: Entry): string => `${round.fired} ${round.owed}`;
 const getStepKey = ({ source, possible, instance }: Entry): string =>
@@ -173,7 +179,7 @@ export class StageWalk {
     // The graph of `eventually` ends at its goal, and a postponed request depends on that too.
     const isShared =
       this.#goal.kind !== "eventually" &&
-      this.#goal.scope.postponed.size === 0 &&
+      (this.#goal.scope.postponed.size === 0 || this.#goal.scope.stopsRequests) &&
       entries.length > 1;
     const key = isShared ? entries.map(getStepKey).join() : "";
     const stage = (this.#stage = new Stage(this.#context, this.#goal, entries, shared.get(key)));
@@ -193,12 +199,14 @@ export class StageWalk {
   }
 
   #createCutObstacle({ source, instance, leavesTypes, origin }: CutMove): Obstacle {
-    const { model, steps } = this.#context;
-    if (!leavesTypes) return new Obstacle(text.describeOtherBound(instance.step.name));
+    const { model, steps, kinds } = this.#context;
+    if (!leavesTypes) return createRoomObstacle(text.describeOtherBound(instance.step.name));
     const { action, before, args } = steps.toRealStep(source, instance);
     const field = findExhaustedNumber(model, action, before, args);
     const names = [...listEntries(origin), { instance }].map((one) => one.instance.step.name);
-    return new Obstacle(text.describeOverflow(field, names), origin, field);
+    const obstacle = new Obstacle(text.describeOverflow(field, names), origin, field);
+    obstacle.isOutOfRoom = kinds.get(instance.action, args).type !== "timeout";
+    return obstacle;
   }
 }
 

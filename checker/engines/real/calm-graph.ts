@@ -59,13 +59,22 @@ export interface CalmScope {
   readonly postponed: ReadonlySet<number>;
   /** Whether those requests, and the timeouts of a system that has recovered, are followed too. */
   readonly followsAll: boolean;
+  /** Set if the postponed requests do not come at all. */
+  readonly stopsRequests?: true;
 }
 
 export const FULL_SCOPE: CalmScope = { postponed: new Set(), followsAll: true };
 
 /** Whether a request comes beyond the bound without `followsAll`. */
-export const mayRequest = ({ postponed }: CalmScope, kind: StepKind, owes: boolean): boolean =>
-  !postponed.has(kind.action) || (owes && kind.type === "ordinary");
+export const mayRequest = (scope: CalmScope, kind: StepKind, owes: boolean): boolean =>
+  !scope.postponed.has(kind.action) || (owes && kind.type === "ordinary" && !scope.stopsRequests);
+
+/** Returns the scope in which no request comes beyond the bound. */
+export const withoutRequests = ({ actions }: Model): CalmScope => ({
+  postponed: new Set(actions.filter(({ role }) => role === "request").map(({ index }) => index)),
+  followsAll: false,
+  stopsRequests: true,
+});
 
 /** The end of a run. */
 export interface Position {

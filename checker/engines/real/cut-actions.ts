@@ -1,6 +1,11 @@
-// Finds an action that is enabled within the bounds, but that a counter cuts off every time.
+// Finds an action that is enabled within the bounds, but that one of them cuts off every time.
 import { keepProperties } from "../../model/definition/keep-properties.ts";
-import { type Arguments, FAULT_BOUND, type Model } from "../../model/definition/model.ts";
+import {
+  type Arguments,
+  FAULT_BOUND,
+  type Model,
+  type ModelAction,
+} from "../../model/definition/model.ts";
 import { applyOrCut, CutStep, findBound } from "../../model/semantics/overflow.ts";
 import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../runner/state/plain-state.ts";
@@ -10,17 +15,26 @@ import { StateTable } from "./state-table.ts";
 
 const MAX_STATES = 500_000;
 
+/** One step of an action of which no step stays within the bounds. */
+export interface CutAction {
+  readonly action: ModelAction;
+  readonly args: Arguments;
+  readonly cut: CutStep;
+}
+
 export interface CutActions {
-  /** The actions of which no step stays within the bounds, and some step crosses that of the counters. */
-  readonly names: readonly string[];
+  readonly cuts: readonly CutAction[];
   /** Whether that holds for all states, and not only for those that were searched. */
   readonly isCertain: boolean;
+  /** Whether none of the candidates ever changes the state. */
+  readonly isMotionless: boolean;
 }
 
 /** `candidates` are indices of actions. Most searches soon see a step of each, and end there. */
 export function* findCutActions(
   model: Model,
   candidates: readonly number[],
+  maxStates = MAX_STATES,
 ): Generator<void, CutActions> {
   const real = new RealSteps({ ...keepProperties(model, () => false), skipsAudits: true });
   const table = new StateTable(real.layout.words);
@@ -36,36 +50,41 @@ export function* findCutActions(
   real.initials.forEach(add);
   // It takes the oldest and the newest state in turn, so that it also gets deep soon.
   let first = 0;
-  for (let turn = 0; first < queue.length && unseen.size > 0 && states < MAX_STATES; turn++) {
+  let hasMoved = false;
+  const isOpen = () => unseen.size > 0 || (!hasMoved && candidates.length > 0);
+  for (let turn = 0; first < queue.length && isOpen() && states < maxStates; turn++) {
     const state = turn % 2 === 0 ? queue[first++] : queue.pop()!;
     table.load(state, CURRENT);
     real.expand(
       () => [table.copy(state)],
       (action) => {
         unseen.delete(action);
-        add(real.copyCurrent());
+        const words = real.copyCurrent();
+        hasMoved ||= candidates.includes(action) && table.find(words) !== state;
+        add(words);
       },
       (action) => void (cutIn.has(action) || cutIn.set(action, state)),
     );
     yield;
   }
-  const names = [...unseen]
+  const cuts = [...unseen]
     .filter((action) => cutIn.has(action))
-    .filter((action) => isCutByCounter(model, action, real.decode(table.copy(cutIn.get(action)!))))
-    .map((action) => model.actions[action].name);
-  return { names, isCertain: first === queue.length };
+    .flatMap(
+      (action) => findCutStep(model, action, real.decode(table.copy(cutIn.get(action)!))) ?? [],
+    );
+  const isCertain = first === queue.length;
+  return { cuts, isCertain, isMotionless: !hasMoved && (isCertain || candidates.length === 0) };
 }
 
-/** The author may well keep an action out with `within` or `allow`. */
-const isCutByCounter = (model: Model, index: number, before: PlainState): boolean => {
+/** If several bounds cut the action off there, that of the counters is preferred. */
+const findCutStep = (model: Model, index: number, before: PlainState): CutAction | undefined => {
   const action = model.actions[index];
-  const findCut = (args: Arguments): CutStep | undefined => {
+  const cuts = listArguments(model, action, before).flatMap((args) => {
+    if (!isActionEnabled(model, action, before, args)) return [];
     const after = applyOrCut(model, action, before, args);
-    return after instanceof CutStep
-      ? after
-      : findBound(model, before, after, { name: action.name, args });
-  };
-  return listArguments(model, action, before).some(
-    (args) => isActionEnabled(model, action, before, args) && findCut(args)?.bound === FAULT_BOUND,
-  );
+    const step = { name: action.name, args };
+    const cut = after instanceof CutStep ? after : findBound(model, before, after, step);
+    return cut ? { action, args, cut } : [];
+  });
+  return cuts.find(({ cut }) => cut.bound === FAULT_BOUND) ?? cuts[0];
 };

@@ -2,9 +2,11 @@
 //
 // The proof looks for one only after it has failed, and that needs the whole graph. But a design with a livelock
 // mostly shows it after some random faults, at any size.
+
 import type { Model } from "../../model/definition/model.ts";
+import { isSystem } from "../../model/definition/systems.ts";
 import type { Finding } from "../../search/search.ts";
-import { CalmGraph, createCalmSteps } from "./calm-graph.ts";
+import { CalmGraph, createCalmSteps, withoutRequests } from "./calm-graph.ts";
 import { searchBatch } from "./rising-batch.ts";
 
 /** The cost of the work between two pauses, and of a real step, in merged steps. */
@@ -44,7 +46,7 @@ export class EarlyRuns {
       const cases = [...model.liveness.keys()].filter((i) => isWanted(model.liveness[i].name));
       if (cases.length === 0) return;
       const graph = (this.#graph = new CalmGraph(model, real, cases[batch % cases.length]));
-      graph.scope = scope;
+      graph.scope = isSystem(model) ? withoutRequests(model) : scope;
       const maxStepsWithFaults = DEPTHS[Math.floor(batch / cases.length) % DEPTHS.length];
       const task = searchBatch(model, graph, {
         seed: batch + 1,

@@ -1,4 +1,5 @@
 // Selects the id domains for symmetry reduction, and rejects the cases in which it is unsound.
+
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -10,6 +11,7 @@ import {
 } from "../../runner/schema/schema.ts";
 import { buildVariables } from "../../runner/schema/variables.ts";
 import { listLivenessNames, type Model, type Refinement } from "./model.ts";
+import { isSystem } from "./systems.ts";
 
 type SelectedProperties = Pick<Model, "refinements" | "liveness" | "fairRefinements">;
 
@@ -40,6 +42,8 @@ export const selectSymmetricDomains = (
     ...properties,
     liveness: properties.liveness.filter(({ isReachability }) => !isReachability),
   });
+  // Nearly every system has a goal, since each `until` is one. Symmetry only saves time, so the check does without it.
+  if (unsound.length > 0 && isSystem({ spec })) return [];
   if (unsound.length > 0)
     throw new SpecError(
       `${target}: ${unsound.join(", ")} cannot be checked with symmetry, because symmetry reduction is unsound for liveness. Select the other properties by name, or turn symmetry off.`,

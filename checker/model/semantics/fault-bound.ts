@@ -3,7 +3,7 @@
 
 import { areLimitsLifted, runWithoutLimits } from "../../runner/schema/bounds.ts";
 import { FAULT_BOUND, hasFaultBound, type Model } from "../definition/model.ts";
-import { describeCounters } from "../state/counters.ts";
+import { describeCounters, getRaisedBounds } from "../state/counters.ts";
 import { listNumberFields, type NumberField } from "../state/numbers.ts";
 import { findCutStep } from "./overflow.ts";
 
@@ -19,7 +19,8 @@ export const liftStateBounds = (model: Model): Model => ({ ...model, within: [FI
 
 /** Returns what a result calls a bound. Someone who has declared a counter may never have met `faultsWithin`. */
 export const nameBound = ({ variables, instance }: Model, name: string): string => {
-  const counters = name === FAULT_BOUND ? describeCounters(variables) : undefined;
+  const counters =
+    name === FAULT_BOUND ? describeCounters(variables, getRaisedBounds(instance.spec)) : undefined;
   if (counters === undefined) return name;
   return instance.options.faultsWithin === undefined ? counters : `${counters} and ${name}`;
 };

@@ -15,6 +15,21 @@ export interface CounterField extends NumberField {
   readonly bound: number;
 }
 
+/** Higher bounds for some counters, by the names of their fields. */
+export type RaisedBounds = Readonly<Record<string, number>>;
+
+const RAISED_BOUNDS = Symbol("raised bounds");
+
+export const getRaisedBounds = (spec: Untyped): RaisedBounds => spec[RAISED_BOUNDS] ?? {};
+
+export const raiseBounds = <S extends object>(spec: S, raised: RaisedBounds): S => ({
+  ...spec,
+  [RAISED_BOUNDS]: { ...getRaisedBounds(spec), ...raised },
+});
+
+const applyRaisedBounds = (fields: CounterField[], raised: RaisedBounds): CounterField[] =>
+  fields.map((field) => ({ ...field, bound: raised[field.name] ?? field.bound }));
+
 /** Returns the `n` of `counter(n)`, or undefined for any other type. */
 export const getCounterBound = (schema: Schema): number | undefined =>
   (schema as ScalarSchema).bound;
@@ -76,6 +91,7 @@ const listCounters = (variables: Variables): CounterField[] => [
 export const buildCounterBound = (
   variables: Variables,
   parameterTypes: readonly Untyped[],
+  raised: RaisedBounds = {},
 ): ((state: PlainState) => boolean) | undefined => {
   const stored = listStoredCounters(variables);
   const sent = listSentCounters(variables);
@@ -84,7 +100,8 @@ export const buildCounterBound = (
   const chosen = parameterTypes.map((type) => (type?.kind === "optional" ? type.of : type)?.bound);
   const mayRunAhead = ({ bound }: CounterField) =>
     chosen.includes(bound) || stored.every((one) => one.bound !== bound);
-  const read = [...stored, ...[...sent, ...listCounterKeys(variables)].filter(mayRunAhead)];
+  const ahead = [...sent, ...listCounterKeys(variables)].filter(mayRunAhead);
+  const read = applyRaisedBounds([...stored, ...ahead], raised);
   if (read.length === 0) return undefined;
   const isWithin = (state: PlainState): boolean => {
     for (const { readHighest, bound } of read) if (readHighest(state) > bound) return false;
@@ -107,7 +124,10 @@ export const listCounterTypes = (variables: Variables): CounterField[] =>
   );
 
 /** Names the bound for a result, such as "node[].term = 2". Returns undefined if there is no counter. */
-export const describeCounters = (variables: Variables): string | undefined =>
-  listCounterTypes(variables)
+export const describeCounters = (
+  variables: Variables,
+  raised: RaisedBounds = {},
+): string | undefined =>
+  applyRaisedBounds(listCounterTypes(variables), raised)
     .map(({ name, bound }) => `${name} = ${bound}`)
     .join(", ") || undefined;

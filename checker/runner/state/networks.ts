@@ -222,6 +222,8 @@ export abstract class PlainFlight extends PlainNetwork implements InFlightMessag
         hasOlder: this.hasOtherOnLink(member),
       });
     if (!this.isFull(member)) return this.insert(member);
+    // A message that does not fit its type must stay, so that a bound can see it and cut the step off.
+    if (areLimitsLifted() && !isValueOf(this.collectionType.of, member)) return this.insert(member);
     const { atMost, whenFull } = this.collectionType.schema as NetworkSchema;
     if (whenFull === "loseNewest") {
       losses?.add(this.collectionType.schema);

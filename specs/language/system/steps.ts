@@ -20,6 +20,9 @@ export type SystemStep =
   /** A step that the compiler has added for its own bookkeeping. */
   | { readonly type: "generated" };
 
+/** With `lose: false`, a restart that loses a message is an action of its own. */
+const RESTART_SUFFIXES = ["Restarts", "RestartsBeforeSending", "RestartsBeforeReceiving"];
+
 /** Returns undefined if the spec is no system, or has no such action. */
 export const findSystemStep = (spec: Untyped, action: string): SystemStep | undefined => {
   const system = findSystem(spec);
@@ -34,7 +37,8 @@ export const findSystemStep = (spec: Untyped, action: string): SystemStep | unde
   }
   if (action === "lose" || action === "duplicate") return { type: action };
   for (const kind of system.kinds) {
-    if (action === `${kind.name}Restarts`) return { type: "restart", kind };
+    if (RESTART_SUFFIXES.some((suffix) => action === kind.name + suffix)) return { type: "restart", kind };
+    if (action === `${kind.name}StoppedBeforeSending`) return { type: "lose" };
     if (action === `${kind.name}Stops`) return { type: "stop", kind };
   }
   return { type: "generated" };

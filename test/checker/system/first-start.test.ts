@@ -23,6 +23,8 @@ test.for(["reference", "compiled"] as const)(
   "the %s engine begins with what start has written to a map of ids",
   async (engine) => {
     const result = await checkQuickly(instance(greeting, {}), { engine });
-    expect(result).toMatchObject({ verdict: "verified", states: 1 });
+    // Nothing happens after the start, so the check as a whole is no pass.
+    expect(result.properties.knowsOnlyItself.verdict).toBe("verified");
+    expect(result.states).toBe(1);
   },
 );

@@ -80,11 +80,14 @@ const shop = ({ isBroken }: { isBroken: boolean }) =>
 const till = ({ isBroken }: { isBroken: boolean }) =>
   system({ name: "till", messages: {} })
     .node("till", {
-      durable: { isFree: boolean },
+      durable: { isFree: boolean, hasSold: boolean },
       requests: {
         pay: {
           args: { cents: counter(2) },
-          effect: (me, { cents }) => void (me.isFree = isBroken && cents === 750),
+          effect(me, { cents }) {
+            me.hasSold = true;
+            me.isFree = isBroken && cents === 750;
+          },
         },
       },
     })

@@ -1,5 +1,5 @@
-// Gives the checker its own types for those of a system. A list has no limit in a running node, so the checker gives it one more
-// place than its `atMost`, and a bound cuts the search there.
+// Gives the checker its own types for those of a system. A list or a set has no limit in a running node, so the checker
+// gives it one more place than its `atMost`, and a bound cuts the search there (bounds.ts).
 import { mapValues } from "../../generated.ts";
 import { tuple, variants } from "../../types/composite.ts";
 import { oneOf, optional, range } from "../../types/domain.ts";
@@ -44,7 +44,7 @@ export class ModelTypes {
       case "list":
         return listOf(this.translate(type.of), { atMost: type.atMost + 1 });
       case "set":
-        return setOf(this.translate(type.of), { atMost: type.atMost });
+        return setOf(this.translate(type.of), { atMost: type.atMost && type.atMost + 1 });
       case "record":
         return record(this.translateAll(type.fields));
       case "tuple":

@@ -6,7 +6,7 @@ import type { MessageType, Named, SystemDefinition, Untyped } from "../definitio
 import { findTimedCapacity } from "./clock.ts";
 import type { ModelTypes } from "./model-types.ts";
 
-/** This limits only the exact search. A proof with merged messages covers any number. */
+/** The size with which a search starts. A pass covers any number of messages, and takes a larger size where it must. */
 const MAX_IN_FLIGHT = 8;
 
 export const getMessageFields = ({ from, to, fields }: MessageType, types: ModelTypes): Named => ({
@@ -22,11 +22,11 @@ export const buildNetwork = (system: SystemDefinition, types: ModelTypes): Untyp
     assumeRoom: system.faults.lose,
   });
 
-/** A guard that counts the copies would limit a merged proof to `atMost` messages. Only a network that never drops needs it. */
+/** A guard that counts the copies would limit a merged proof to `atMost` messages. */
 export const buildNetworkFaults = ({ faults }: SystemDefinition, network: Untyped): Named => {
-  const { guard, ...unlimited } = duplicates(network, { copies: 2 });
+  const { guard: _, ...unlimited } = duplicates(network, { copies: 2 });
   return {
     ...(faults.lose && { lose: loses(network) }),
-    ...(faults.duplicate && { duplicate: faults.lose ? unlimited : { ...unlimited, guard } }),
+    ...(faults.duplicate && { duplicate: unlimited }),
   };
 };

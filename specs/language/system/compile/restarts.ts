@@ -1,4 +1,7 @@
 // Compiles the faults of a node: a restart, which forgets the volatile fields and runs `start`, and a stop for good.
+//
+// A node saves its fields before it sends, and takes a message from the transport before it saves. So a crash loses messages even
+// on a transport that loses none. With `lose: false`, those losses are steps of their own, such as `shopRestartsBeforeSending(m)`.
 import { mapValues } from "../../generated.ts";
 import { getInitialEntry } from "../../map-literal.ts";
 import { PROCESS_ACTION } from "../../process-metadata.ts";
@@ -13,14 +16,46 @@ import { runHandler, withSourceOf } from "./run-handler.ts";
 import { clearTimerStarts } from "./timer-starts.ts";
 
 export const compileNodeFaults = (compilation: Compilation, kind: NodeKind, variable: Untyped): Named => {
-  const { restart, stayDown } = compilation.system.faults;
+  const { lose, restart, stayDown } = compilation.system.faults;
   const atMost = stayDown[kind.name];
   return {
     ...(restart && { [`${kind.name}Restarts`]: compileRestart(compilation, kind) }),
     ...(atMost !== undefined && {
       [`${kind.name}Stops`]: crashes(variable, (node: Untyped) => node.up, { up: false }, { atMost }),
     }),
+    ...(!lose && compileLossesInCrashes(compilation, kind)),
   };
+};
+
+const compileLossesInCrashes = (compilation: Compilation, kind: NodeKind): Named => {
+  const { system, network } = compilation;
+  const actions: Untyped = {};
+  for (const [end, moment] of [
+    ["from", "Sending"],
+    ["to", "Receiving"],
+  ] as const) {
+    const types = Object.keys(system.messages).filter((type) => system.messages[type][end] === kind);
+    if (types.length === 0) continue;
+    const actor = { by: ({ m }: Untyped) => m[end], params: { m: network.any(...types) } };
+    if (system.faults.restart) {
+      const restart = compileRestart(compilation, kind);
+      const effect = (s: Untyped, { m }: Untyped) => {
+        s.network.consume(m);
+        restart.effect(s, { self: m[end] });
+      };
+      actions[`${kind.name}RestartsBefore${moment}`] = { ...restart, ...actor, effect: withSourceOf(restart.effect, effect) };
+    }
+    if (end === "from" && kind.name in system.faults.stayDown) {
+      actions[`${kind.name}StoppedBeforeSending`] = {
+        ...actor,
+        role: "fault",
+        evenIfDown: true,
+        guard: (s: Untyped, { m }: Untyped) => !getNodeState(s, kind, m.from).up,
+        effect: (s: Untyped, { m }: Untyped) => void s.network.consume(m),
+      };
+    }
+  }
+  return actions;
 };
 
 /** Returns an effect that runs the first `start` of every node, or undefined if none has one. */
