@@ -223,7 +223,7 @@ export const announcement = ({ stops }: { stops: boolean }) => {
       liveness: {
         spreads: leadsTo(
           (s) => Node.some((n) => s.node[n].knows),
-          (s) => Node.every((n) => s.node[n].knows || (stops && !(s.node[n] as any).up)),
+          (s) => Node.every((n) => s.node[n].knows || (stops && !Reflect.get(s.node[n], "up"))),
         ),
       },
     });
