@@ -112,6 +112,9 @@ const RULES = [...REPLIES, ...ERRORS, ...NETWORK, ...BOUNDS, ...PROGRESS];
 
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
+/** The compiler gives these arguments to a handler that reads the clock. */
+const CLOCK_ARGUMENT = /(^|, )(clockAheadMs|isOverdue)=\w+/g;
+
 /** Matches `m=Charge(from=shop, to=bank, id=order1), ok=true`. */
 const DELIVERY =
   /^m=[\w$]+\(from=([^,]+), to=([^,)]+)(?:, ((?:[^()]|\((?:[^()]|\([^()]*\))*\))*))?\)(?:, (.*))?$/s;
@@ -119,7 +122,8 @@ const DELIVERY =
 /** Rewords `shop.onCharge(m=Charge(…))` and `shop.place(id=order1)`, with which errors start. */
 const rewordCalls = (text: string, spec: AnySpec): string => {
   const call = `(?<![\\w$./])${escapeRegExp(spec.name)}\\.([\\w$]+)\\(((?:[^()]|\\((?:[^()]|\\([^()]*\\))*\\))*)\\)`;
-  return text.replace(new RegExp(call, "g"), (whole, action: string, args: string) => {
+  return text.replace(new RegExp(call, "g"), (whole, action: string, all: string) => {
+    const args = all.replace(CLOCK_ARGUMENT, "").replace(/^, /, "");
     const step = findSystemStep(spec, action);
     if (step === undefined) return whole;
     const [, from, to, fields, choices] = (step.type === "on" && DELIVERY.exec(args)) || [];
