@@ -23,6 +23,8 @@ import {
 type Step = Pick<TraceStep, "action" | "args">;
 type Message = { readonly [field: string]: Json };
 
+const CLOCK_PARAMETERS = ["clockAheadMs", "isOverdue"];
+
 const formatCall = (name: string, fields: readonly string[]): string =>
   fields.length === 0 ? name : `${name}(${fields.join(", ")})`;
 
@@ -50,6 +52,7 @@ const describeArguments = ({ action, args }: Step, kind: NodeKind, spec: AnySpec
   const format = (name: string) => formatValue(args[name], getArgumentSchema(spec, action, name));
   const others = Object.keys(args)
     .filter((name) => name !== SELF && !(message && name === "m") && !(hasKey && name === "key"))
+    .filter((name) => !CLOCK_PARAMETERS.includes(name))
     .map((name) => `${name}=${format(name)}`);
   return {
     node: formatValue(message?.to ?? args[SELF] ?? kind.name),
@@ -71,15 +74,16 @@ export const formatSystemStep = (step: Step, spec: AnySpec | undefined): string 
     return `the network ${verb} ${message ? formatInFlight(message, spec) : "a message"}`;
   }
   const { node, received, row, others, choices } = describeArguments(step, found.kind, spec);
+  const skew = step.args.clockAheadMs ? `, with its clock ${step.args.clockAheadMs} ms ahead` : "";
   switch (found.type) {
     case "on":
-      return `${node} receives ${received ?? found.label}${choices}`;
+      return `${node} receives ${received ?? found.label}${choices}${skew}`;
     case "timers":
-      return `${node}'s timer ${found.label} fires${row}${choices}`;
+      return `${node}'s timer ${found.label} fires${row}${choices}${skew}`;
     case "requests":
-      return `${node} is asked ${found.label}(${others.join(", ")})`;
+      return `${node} is asked ${found.label}(${others.join(", ")})${skew}`;
     case "restart":
-      return `${node} restarts`;
+      return `${node} restarts${skew}`;
     case "stop":
       return `${formatValue(Object.values(step.args)[0] ?? node)} stops for good`;
   }
@@ -151,5 +155,5 @@ export const describeAddedCondition = (
   if (condition === UNNAMED_GUARD) return undefined;
   if (/\.up$/.test(code)) return "its node is down";
   if (/WasReset$/.test(code)) return "it has just been reset";
-  return /HasExpired$/.test(code) ? "it is not due" : undefined;
+  return /HasExpired$|StartedAt \+ \d+$/.test(code) ? "it is not due" : undefined;
 };
