@@ -257,7 +257,7 @@ export const storeInstant = (given: unknown, field: TimeField, mustIdentify: boo
   const { name, oldAt, ahead, line } = field;
   if (!(given instanceof TimedNumber) || getParts(given).weight !== 1)
     return refuse(
-      `stores ${given instanceof TimedNumber ? "a sum or a difference of instants" : String(given)} in ${name}, which is an instant. Count from the clock, as in s.now + TTL. For "never", use optional(instant) and null.`,
+      `stores ${given instanceof TimedNumber ? "a sum or a difference of instants" : String(given)} in ${name}, which is an instant. Count from the clock, as in ${field.tickSize === 1 ? "s" : "me"}.now + TTL. For "never", use optional(instant) and null.`,
     );
   const { value, terms } = getParts(given);
   if (!Number.isInteger(value))

@@ -202,6 +202,15 @@ describe("a wrong use of the clock", () => {
     expect(() => stamp({ clock: clock as Clock })).toThrow(message);
   });
 
+  test("refuses a history of replies that hold instants", () => {
+    const stamps = system({ name: "stamps" }).node("node", {
+      requests: { stamp: { reply: { at: instant }, effect: (me) => ({ at: me.now }) } },
+    });
+    expect(() => stamps.spec({ clock: { skewMs: 0 }, history: ["stamp"] })).toThrow(
+      "stamps.history: stamp holds an instant",
+    );
+  });
+
   test("refuses me.now in the guard of a timer, which a running node would not test again", async () => {
     const waiter = () =>
       system({ name: "waiter" })

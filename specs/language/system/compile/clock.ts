@@ -6,6 +6,7 @@
 //
 // The search knows instants only by their distance from `now`. So a restart that sets one back to 0 copies `timeZero`.
 import { describeGuard, IMPLICIT_ACTION, markPartEffect } from "../../process-metadata.ts";
+import { SpecError } from "../../spec-error.ts";
 import { hasInstants, instant, TICK_SIZE } from "../../types/instant.ts";
 import { TIMER_DELAY, type TimerDelay } from "../action-marks.ts";
 import type { Named, SystemClock, SystemDefinition, Untyped } from "../definition.ts";
@@ -32,6 +33,7 @@ export interface CompiledClock {
 export const compileClock = (compilation: Compilation): CompiledClock => {
   const { clock, faults } = compilation.system;
   if (clock === undefined) return { state: {}, init: {}, hidden: [], actions: {}, marks: {}, bounds: {}, assumptions: [] };
+  rejectRememberedInstants(compilation);
   const capacity = findTimedCapacity(compilation.system);
   // A network that may lose messages drops those that do not fit.
   const needsBound = capacity !== undefined && !faults.lose;
@@ -54,6 +56,20 @@ export const compileClock = (compilation: Compilation): CompiledClock => {
 export const findTimedCapacity = ({ kinds, messages }: SystemDefinition): number | undefined => {
   if (!Object.values(messages).some(({ fields }) => hasInstants({ fields }))) return undefined;
   return Math.max(MIN_TIMED_CAPACITY, ...kinds.map(({ ids }) => (ids?.size ?? 1) + 1));
+};
+
+/** Remembered replies and messages are kept in sets, in which two old instants would become one. */
+const rejectRememberedInstants = ({ system, history, held }: Compilation): void => {
+  const remembered = Object.keys(history).find((name) => hasInstants(history[name].type));
+  if (remembered !== undefined)
+    throw new SpecError(
+      `${system.name}.history: ${remembered} holds an instant, which the history cannot keep. Remove it there, and state the property on the nodes' fields.`,
+    );
+  const waiting = Object.keys(held).find((name) => hasInstants(held[name].type));
+  if (waiting !== undefined)
+    throw new SpecError(
+      `${system.name}.${waiting}: its until cannot read an instant of the reply. Let it test another value, such as a counter.`,
+    );
 };
 
 const compileTick = (compilation: Compilation, { stepMs }: SystemClock): Untyped => {
