@@ -47,3 +47,18 @@ export const orderTimers = ({ spec, actions, earlyActions }: Model): TimerOrder 
   }));
   return { slow: listIndexes(slow), tiers: tiers.filter(({ shorter }) => shorter.length > 0) };
 };
+
+/**
+ * Lists copies of the model in which more and more of the shortest timeouts are ordinary steps. Those
+ * may then fire at any time, and the others wait for them. Each copy has all the runs of real nodes,
+ * so a proof that knows no tiers may use any of them. A counterexample in one means nothing.
+ */
+export const listModelsWithFewerTimeouts = (model: Model): Model[] =>
+  orderTimers(model).tiers.map(({ shorter }) => {
+    const isKept = (action: number) => !shorter.includes(action);
+    return {
+      ...model,
+      finiteActions: model.finiteActions.filter(isKept),
+      earlyActions: model.earlyActions.filter(isKept),
+    };
+  });
