@@ -12,7 +12,7 @@
 //
 // That alone would let `suspect` fire between any two heartbeats. So it must also be in a wait of its own
 // *tier*. That is a loop which is fair to each shorter timer, here to `beat` and `giveUp`.
-import { getTimerDelay } from "../../../specs/language/system/action-marks.ts";
+import { getTimerDelay, type TimerDelay } from "../../../specs/language/system/action-marks.ts";
 import type { Model } from "../../model/definition/model.ts";
 
 /** The timeouts with one least delay. Both lists have indexes of actions. */
@@ -31,11 +31,15 @@ export interface TimerOrder {
 
 export const NO_TIMER_ORDER: TimerOrder = { slow: [], tiers: [] };
 
-export const orderTimers = ({ spec, actions, earlyActions }: Model): TimerOrder => {
-  const timers = actions.flatMap(({ name, index }) => {
+const listTimers = ({ spec, actions }: Model): (TimerDelay & { readonly index: number })[] =>
+  actions.flatMap(({ name, index }) => {
     const delay = getTimerDelay(spec.actions[name]);
     return delay === undefined ? [] : [{ ...delay, index }];
   });
+
+export const orderTimers = (model: Model): TimerOrder => {
+  const { earlyActions } = model;
+  const timers = listTimers(model);
   const timeouts = timers.filter(({ index }) => earlyActions.includes(index));
   const delaysMs = [...new Set(timeouts.map(({ minMs }) => minMs))].sort((a, b) => a - b);
   if (delaysMs.length === 0) return NO_TIMER_ORDER;
@@ -62,3 +66,23 @@ export const listModelsWithFewerTimeouts = (model: Model): Model[] =>
       earlyActions: model.earlyActions.filter(isKept),
     };
   });
+
+/**
+ * Adds to the reason why a goal is not proved that the timeouts do not wait for slow timers. A late
+ * heartbeat then starts one election after another, which raises a counter, and so closes no loop.
+ */
+export const addSlowTimers = (model: Model, reason: string): string => {
+  const { actions, earlyActions } = model;
+  const timers = listTimers(model).filter(({ index, minMs }) => minMs > 0 && !actions[index].clock);
+  const timeouts = timers.filter(({ index }) => earlyActions.includes(index));
+  const notes = timeouts.flatMap((timeout) => {
+    const slow = timers.filter(
+      (timer) => !timeouts.includes(timer) && timer.maxMs >= timeout.minMs,
+    );
+    const titles = slow.map(({ title }) => title).join(" and ");
+    return slow.length === 0 ? [] : [`${timeout.title} can fire before ${titles} every time`];
+  });
+  return notes.length === 0
+    ? reason
+    : `${reason.replace(/\.$/, "")}. The cause may be that ${notes.join(", or that ")}`;
+};

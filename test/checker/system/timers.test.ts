@@ -3,6 +3,7 @@ import { describeFairnessAdvice } from "../../../checker/report/fairness-text.ts
 import {
   type AnySpec,
   boolean,
+  counter,
   eventually,
   eventuallyAlways,
   forEach,
@@ -205,6 +206,25 @@ describe.each(ENGINES)("the delays of timers, in the %s engine", (engine) => {
   });
 });
 
+test("a slow timer still fires if the shorter timeout never runs", async () => {
+  const idle = () =>
+    system({ name: "idle" })
+      .node("node", {
+        durable: { isDone: boolean, isStuck: boolean },
+        timers: {
+          finish: { every: 100, effect: (me) => void (me.isDone = true) },
+          giveUp: {
+            after: 10,
+            guard: (me) => me.isStuck,
+            effect: (me) => void (me.isStuck = false),
+          },
+        },
+      })
+      .spec({ liveness: { finishes: eventually((s) => s.node.isDone) } });
+  const { properties } = await checkSystem(idle, {});
+  expect(properties.finishes.verdict).toBe("verified");
+});
+
 test("the report of a slow heartbeat names both delays", async () => {
   const constants = { beat: { every: [10, 100] }, suspectMs: 50 } satisfies Parameters<
     typeof watch
@@ -218,6 +238,54 @@ test("the report of a slow heartbeat names both delays", async () => {
   expect(summary).toContain(
     "monitor.suspect (after 50 ms) can fire before worker.beat (every 10 to 100 ms)",
   );
+});
+
+/** A follower starts a new term whenever the heartbeats of its leader are late. `flush` has nothing to do with that. */
+const terms = ({ beat }: { beat: Delay }) =>
+  system({ name: "terms", messages: { Beat: { from: "leader", to: "follower" } } })
+    .node("leader", {
+      volatile: { isDirty: boolean },
+      init: { isDirty: true },
+      timers: {
+        beat: { ...beat, effect: (me) => me.send("follower", { type: "Beat" }) },
+        flush: { after: 20, guard: (me) => me.isDirty, effect: (me) => void (me.isDirty = false) },
+      },
+    })
+    .node("follower", {
+      durable: { term: counter(1), follows: boolean },
+      timers: {
+        campaign: {
+          after: [300, 600],
+          effect(me) {
+            me.term++;
+            me.follows = false;
+          },
+        },
+      },
+      on: {
+        Beat(me) {
+          me.follows = true;
+          me.resetTimer("campaign");
+        },
+      },
+    })
+    .spec({ liveness: { settles: eventuallyAlways((s) => s.follower.follows) } });
+
+describe("a timeout that raises a counter", () => {
+  test.each<Delay>([{ every: 50 }, { after: 50 }])(
+    "waits for a heartbeat with %j, also beside a shorter timeout",
+    async (beat) => {
+      expect((await checkSystem(terms, { beat }, "merged")).verdict).toBe("verified");
+    },
+  );
+
+  test("gives no pass beside a slower heartbeat, and the result names both delays", async () => {
+    const { verdict, message } = await checkSystem(terms, { beat: { every: 400 } }, "merged");
+    expect(verdict).toBe("incomplete");
+    expect(message).toContain(
+      "follower.campaign (after 300 to 600 ms) can fire before leader.beat (every 400 ms)",
+    );
+  });
 });
 
 /** A node picks a peer, and then rests. With `isImpossible`, no choice sends to the second peer. */
