@@ -22,12 +22,15 @@ export class Facts {
   readonly openPlaces: Set<Place> = new Set();
   /** The expressions whose literals must be allocated as soon as they have a name. */
   readonly escapingSites: Set<object> = new Set();
+  /** The callbacks of `map` that return a part of the state. */
+  readonly partSelectors: Set<object> = new Set();
 
   /** Facts are only ever added, so the passes end when this stops growing. */
   get count(): number {
-    const { edited, changedPlaces, openPlaces, escapingSites } = this;
+    const { edited, changedPlaces, openPlaces, escapingSites, partSelectors } = this;
     const flags = [this.hasSnapshots, this.hasFrozen, this.changesObjects].filter(Boolean);
-    const sets = [edited.assigned, edited.changed, changedPlaces, openPlaces, escapingSites];
+    const places = [changedPlaces, openPlaces];
+    const sets = [edited.assigned, edited.changed, ...places, escapingSites, partSelectors];
     return sets.reduce((sum, { size }) => sum + size, flags.length);
   }
 

@@ -8,12 +8,13 @@ import {
   type Constant,
   constant,
   isBoolean,
+  type Lambda,
   toArrayLiteral,
   toPrimitive,
   UNDEFINED,
   type Value,
 } from "../emit/values.ts";
-import { findUnrolledItems } from "./folding.ts";
+import { findKnownList, findUnrolledItems } from "./folding.ts";
 import { forEachItem, isStateList, type Visit, type Visitor } from "./loops.ts";
 
 interface CallbackCall {
@@ -75,10 +76,27 @@ const emitFilter = (out: Emitter, call: CallbackCall): Value => {
   return array;
 };
 
-const emitMap = (out: Emitter, { name, list, callback }: CallbackCall): Value => {
+/** Loops over such a list are unrolled, and may be nested. */
+const MAX_LISTED_PARTS = 5;
+
+/** Returns the ids in `Node.values.map((n) => s.node[n])`, whose nodes then need no snapshots. */
+const findFewKeys = ({ name, list, callback }: CallbackCall): Value[] | undefined => {
+  const keys = name === "map" && list.kind === "constant" ? findKnownList(list)?.fields : undefined;
+  const isFew = keys !== undefined && keys.size <= MAX_LISTED_PARTS;
+  return isFew && callback.kind === "lambda" ? [...keys.values()] : undefined;
+};
+
+const emitMap = (out: Emitter, call: CallbackCall): Value => {
+  const { name, list, callback } = call;
   const array = createArray(out);
   forEachItem(out, list, name, ({ item, index }) => {
-    const code = out.toCode(out.call(callback, [item, index, list]));
+    const result = out.call(callback, [item, index, list]);
+    if (result.kind === "part" && findFewKeys(call)) {
+      // The next pass unrolls the loop. A snapshot in this one would add facts that it does not need.
+      out.facts.partSelectors.add((callback as Lambda).node);
+      return;
+    }
+    const code = out.toCode(result);
     const push = `${array.code}.push`;
     if (name === "map") out.emit(`${push}(${code});`);
     else {
@@ -149,7 +167,9 @@ const toCall = (
  */
 const unrollToLiteral = (out: Emitter, call: CallbackCall): Value | undefined => {
   const { name, list, callback } = call;
-  const items = name === "map" || name === "filter" ? findUnrolledItems(list) : undefined;
+  if (name !== "map" && name !== "filter") return undefined;
+  const selectsParts = out.facts.partSelectors.has((callback as Lambda).node);
+  const items = findUnrolledItems(list) ?? (selectsParts ? findFewKeys(call) : undefined);
   if (items === undefined) return undefined;
   const results = items.map((item, i) => {
     const result = out.call(callback, [item, constant(i), list]);

@@ -162,3 +162,13 @@ test.for<[string, Effect, string]>([
 ])("a record that is stored %s is a copy", ([, effect, outcome]) => {
   expect(compareEffect(SHOP, START, effect)).toBe(outcome);
 });
+
+test("a list of nodes that map has made can be edited, because it holds no copies", () => {
+  const Node = range(0, 2);
+  const effect: Effect = (s) => {
+    for (const node of Node.values.map((n) => s.node[n])) node.seat++;
+  };
+  expect(compareEffect({ node: mapOf(Node, Order) }, { node: { seat: 0 } }, effect)).toBe(
+    "answers",
+  );
+});

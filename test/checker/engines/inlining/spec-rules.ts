@@ -237,6 +237,9 @@ export const READS: Rules = {
     Object.entries(RULES).every(([name, rule]) => rule(«I») > name.length) || TESTS.some(([name, holds]) => holds(s[name]))
     s[\`\${"cou"}nt\`] > «I» && \`\${1}\${null}\` === "1null"
     (RULES.triple?.(«I») ?? RULES.triple?.rows[«I»].n ?? «I») > 1
+    Node.values.map((n) => s.node[n]).some((one, i) => one.log.length > i && one.term !== «I»)
+    (() => { const all = Node.values.map((n) => s.node[n]); return all.filter((one) => one.term > «I»).length < all[«D»].log.length; })()
+    K.values.map((key) => s.rows[key]).every((one) => one.n < 2 || «B»)
     Object.keys(RULES).map((name, i) => RULES[name](«I») + i)[0] > «I»
     Object.keys(LIMITS).filter((name) => name !== "busy").map((name) => s.totals[name]).includes(«I»)
     Object.keys(LIMITS).filter((name, i, all) => s.totals[name] > i || all.length < «I»).includes(«Q»)
@@ -425,6 +428,7 @@ export const WRITES: Rules = {
     «H».push(copyLiteral(«R»));
     { const $row = { n: «N», m: 0 }; «H».push($row); s.out = $row.n; }
     { const $row = { n: «N», m: 0 }; const both = { one: $row, all: [$row] }; both.one.m++; s.out = both.all[0].m; }
+    for (const one of Node.values.map((n) => s.node[n])) { one.term = «N»; one.row.n = one.term; }
     { const own = [«I»]; own.push(...«A»); s.out = own.length; }
     { const names = Object.keys(LIMITS).filter((name) => name !== "done"); for (const name of names) s.totals[name] = «N»; }
     { const names = ["idle"].map((name) => name); names.push(«Q»); for (const name of names) s.totals[name] = «N»; }
@@ -764,6 +768,7 @@ export const ALIASES: Rules = {
     { const $row = s.log[«k»]; «S» «S» $row.n = «N»; «S» }
     { const $row = s.log.find(above(0)); const other = «R»; «S» «S» s.flag = $row === other; }
     { const $row = { n: 1, m: 0 }; «S» «S» «S» s.out = $row.n; }
+    { const all = Node.values.map((n) => s.node[n].log); const $log = all[1]; «S» «S» s.out = all[0].length + $log.length; }
     { const $row = { n: 1, m: 0 }; «P» = $row; «S» «S» s.out = $row.n; }
     { const $row = { n: 1, m: 0 }; const $log = [$row]; s.log = $log; «S» «S» s.out = $log.length + $row.n; }
     { const $log = «L»; const $row = $log[0]; «S» «S» «S» s.out = $log.length + $row.n; }
