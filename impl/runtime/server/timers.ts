@@ -44,9 +44,11 @@ export const createTimers = <Name extends string>(
 
   const scheduleCheck = (name: Name, timer: ArmedTimer): void => {
     timer.checkAt = timer.due;
+    // A longer wait, such as a trial of 30 days, takes several timeouts.
+    const waitMs = Math.min(timer.due - performance.now(), MAX_TIMEOUT_MS);
     timer.timeout = setTimeout(() => {
       timer.immediate = setImmediate(() => fireIfDue(name, timer));
-    }, timer.due - performance.now());
+    }, waitMs);
   };
 
   const fireIfDue = (name: Name, timer: ArmedTimer): void => {
@@ -64,7 +66,7 @@ export const createTimers = <Name extends string>(
         zeroDelay.add(name);
         return;
       }
-      const due = performance.now() + Math.min(minMs + random() * (maxMs - minMs), MAX_TIMEOUT_MS);
+      const due = performance.now() + minMs + random() * (maxMs - minMs);
       const existing = armed.get(name);
       if (existing !== undefined && existing.checkAt <= due) {
         existing.due = due;

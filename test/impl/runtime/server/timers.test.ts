@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createTimers } from "../../../../impl/runtime/server/timers.ts";
 
 test("after a stall, pending socket data is read first and can reset an overdue timer", async () => {
@@ -21,4 +21,16 @@ test("after a stall, pending socket data is read first and can reset an overdue 
   clock.cancelAll();
   socket.destroy();
   await new Promise((resolve) => server.close(resolve));
+});
+
+test("a timer of 30 days, which is beyond one timeout of Node, fires only then", () => {
+  const DAY_MS = 86_400_000;
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setImmediate", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const fired: string[] = [];
+  createTimers<"trial">((name) => void fired.push(name)).set("trial", [30 * DAY_MS, 30 * DAY_MS]);
+  vi.advanceTimersByTime(29 * DAY_MS);
+  expect(fired).toEqual([]);
+  vi.advanceTimersByTime(2 * DAY_MS);
+  expect(fired).toEqual(["trial"]);
 });
