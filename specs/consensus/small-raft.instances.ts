@@ -14,20 +14,23 @@ export const three = instance("three", { nodes: 3, entries: 1 });
 export const twoEntries = instance("two-entries", { nodes: 2, entries: 2, batch: 1 });
 
 export const votesTwice = mutant(two, "a node votes for every candidate", {
-  actions: { onAsk: { effect: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } },
+  nodes: { node: { on: { Ask: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } } },
   breaks: "oneLeaderPerTerm",
   also: ["acknowledgedSurvives", "committedIsAcknowledged"],
 });
 
 export const ignoresLog = mutant(three, "a node votes for a candidate whose log is behind", {
-  actions: {
-    onAsk: {
-      effect(me, m) {
-        if (m.term <= me.term) return;
-        me.term = m.term;
-        me.role = "follower";
-        me.votedFor = m.from;
-        me.send(m.from, { type: "Vote", term: m.term });
+  nodes: {
+    node: {
+      on: {
+        Ask(me, m) {
+          if (m.term <= me.term) return;
+          me.term = m.term;
+          me.role = "follower";
+          me.votedFor = m.from;
+          me.votes.clear();
+          me.send(m.from, { type: "Vote", term: m.term });
+        },
       },
     },
   },
@@ -36,12 +39,16 @@ export const ignoresLog = mutant(three, "a node votes for a candidate whose log 
 });
 
 export const commitsAlone = mutant(three, "a leader commits what only it has stored", {
-  actions: {
-    append: {
-      effect(me, { value }) {
-        me.log.push({ term: me.term, value });
-        me.commit = me.log.length;
-        return { index: me.log.length - 1, term: me.term };
+  nodes: {
+    node: {
+      requests: {
+        append: {
+          effect(me, { value }) {
+            me.log.push({ term: me.term, value });
+            me.commit = me.log.length;
+            return { index: me.log.length - 1, term: me.term };
+          },
+        },
       },
     },
   },
@@ -50,14 +57,16 @@ export const commitsAlone = mutant(three, "a leader commits what only it has sto
 });
 
 export const keepsConflict = mutant(three, "a follower keeps an entry that conflicts with the leader's", {
-  actions: {
-    onAppend: {
-      effect(me, m) {
-        if (m.term !== me.term) return;
-        me.log.push(...m.entries.slice(me.log.length - m.index));
-        const length = m.index + m.entries.length;
-        me.commit = Math.max(me.commit, Math.min(m.commit, length));
-        me.send(m.from, { type: "Stored", term: m.term, length });
+  nodes: {
+    node: {
+      on: {
+        Append(me, m) {
+          if (m.term !== me.term) return;
+          me.log.push(...m.entries.slice(me.log.length - m.index));
+          const length = m.index + m.entries.length;
+          me.commit = Math.max(me.commit, Math.min(m.commit, length));
+          me.send(m.from, { type: "Stored", term: m.term, length });
+        },
       },
     },
   },
