@@ -63,6 +63,8 @@ const RULES: readonly (readonly [RegExp, (names: string[]) => Condition])[] = [
   [/^timers are about equally fast/, () => ({ phrase: "timers are equally fast" })],
   [/^requests after the recovery are not checked/, () => ({ ends: "requests" })],
   [/^beyond .*, these timeouts happen only/, () => ({ ends: "early timeouts" })],
+  // The row "up to" has this bound, if it has cut a step off.
+  [/^at most \d+ messages are in flight, because/, () => ({})],
   // These say how to read the spec, and are no conditions of the verdict.
   [
     / needs a timeout even if no fault happens$| each time its loop starts again|^to keep a local's value/,

@@ -89,8 +89,8 @@ const compileTick = (compilation: Compilation, { stepMs }: SystemClock): Untyped
 };
 
 const describeClock = ({ skewMs, maxPauseMs, stepMs }: SystemClock): string => {
-  const pauses = maxPauseMs === undefined ? "" : `, no timer is over ${maxPauseMs} ms late`;
-  return `clocks differ by at most ${skewMs} ms${pauses}, and time passes in steps of ${stepMs} ms`;
+  const pauses = maxPauseMs === undefined ? "" : `; no timer is over ${maxPauseMs} ms late`;
+  return `clocks differ by at most ${skewMs} ms${pauses}; time passes in steps of ${stepMs} ms`;
 };
 
 /**
