@@ -31,9 +31,9 @@ import { ignoreSpecErrors, tryPredicate } from "../../runner/call-spec.ts";
 import { formatValue } from "../../runner/schema/format.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import { buildValue } from "../../runner/state/build-state.ts";
-import { EffectWatch, interceptMembers, type Process } from "../audit/effect-watch.ts";
 import { unwrapIdentityCheck } from "../definition/identity-check.ts";
 import type { Arguments, GuardCondition, Model, ModelAction } from "../definition/model.ts";
+import { EffectWatch, interceptMembers, type Process } from "./effect-watch.ts";
 
 /** Returns the model with the test in its effects. A mutant may let a dead node act on purpose. */
 export const rejectStoppedSteps = (model: Model): Model => {

@@ -3,8 +3,8 @@
 import { Immer, produce } from "immer";
 import { describe, expect, test } from "vitest";
 import { check, simulate } from "../../../../checker/index.ts";
-import { EffectWatch } from "../../../../checker/model/audit/effect-watch.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { EffectWatch } from "../../../../checker/model/semantics/effect-watch.ts";
 import { createInPlaceState } from "../../../../checker/model/semantics/in-place-steps.ts";
 import { buildState } from "../../../../checker/runner/state/build-state.ts";
 import {
