@@ -1,11 +1,15 @@
 // The `atMost` of a list or a set in a system's message only bounds the check, as it does in a node's field.
 import { buildSizeTest } from "../../../specs/language/system/compile/bounds.ts";
 import { areLimitsLifted } from "../../runner/schema/bounds.ts";
-import { getMessageSchema, type Untyped } from "../../runner/schema/schema.ts";
+import { getMessageSchema, type NetworkSchema, type Untyped } from "../../runner/schema/schema.ts";
 import type { Variables } from "../../runner/schema/variables.ts";
 import type { PlainState } from "../../runner/state/plain-state.ts";
 
 export const MESSAGE_SIZE_BOUND = "messages.atMost";
+
+/** Whether a message has a list or a set with more members than its type allows. */
+export const hasOversizedPart = (network: NetworkSchema, message: unknown): boolean =>
+  buildSizeTest(getMessageSchema(network))?.(message) === false;
 
 /**
  * Returns the bound that cuts off a step whose message does not fit its type. A bound that read the network in every
