@@ -10,7 +10,7 @@ import {
   start,
 } from "../../../impl/entries/kit.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import type { Runnable } from "../../../specs/language/index.ts";
+import type { Runnable } from "../../../specs/language/system/system-types.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 export interface Site {
