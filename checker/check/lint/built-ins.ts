@@ -50,6 +50,8 @@ export const callFunction = (name: string, site: CallSite): Value | undefined =>
   if (first === undefined) return undefined;
   if (KEY_LISTERS.includes(name))
     site.seen.keyListings.push({ node: site.node, lister: name.split(".")[1], map: site.args[0] });
+  if (site.seen.isInHandlers && (KEY_LISTERS.includes(name) || name === "Object.values"))
+    site.seen.objectListings.push({ node: site.node, value: first });
   if (CONVERSIONS.test(name)) site.seen.noteInspection(site.node, ...values);
   if (OBJECT_WRITERS.test(name)) {
     const { node, scope, args, seen } = site;

@@ -238,6 +238,7 @@ export class Interpreter {
       case "ForInStatement": {
         const map = this.#toOperand(node.right, outer);
         this.#observe(scope).keyListings.push({ node: map.node, lister: "for…in", map });
+        if (this.seen.isInHandlers) this.seen.objectListings.push(map);
         this.#evaluate(node.body, scope);
         break;
       }

@@ -75,12 +75,14 @@ export class Observations {
   readonly changedAt: Map<Value, number> = new Map();
   /** The action that makes each comparison. A computed name is given as "". */
   readonly actions: Map<Comparison, string> = new Map();
-  /** Whether the handlers of a system are being visited. The next two lists are only about those. */
+  /** Whether the handlers of a system are being visited. The next three lists are only about those. */
   isInHandlers = false;
   /** The mentions of a domain that `opaque` or `counter` has made. */
   readonly unboundedUses: { readonly node: Node; readonly type: "opaque" | "counter" }[] = [];
   /** The expressions that order a value, compute with it, or read a member of it. */
   readonly inspections: Operand[] = [];
+  /** The calls such as `Object.values(map)`. */
+  readonly objectListings: Operand[] = [];
 
   noteMention(node: Node, value: Value): Value {
     if (this.isInHandlers && value.kind === "sequence" && value.unbounded !== undefined)

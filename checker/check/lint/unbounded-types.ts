@@ -4,6 +4,7 @@
 import { isOpaque } from "../../../specs/language/system/opaque.ts";
 import { quote } from "../../loader/syntax/nodes.ts";
 import { unwrapType } from "../../model/audit/id-types.ts";
+import { isPartialMap, type Schema } from "../../runner/schema/schema.ts";
 import type { Mistake, Observations } from "./observations.ts";
 import { hasType, listOptions, type Value } from "./values.ts";
 
@@ -18,6 +19,21 @@ export const findUnboundedListings = ({ unboundedUses }: Observations): Mistake[
     node,
     text: `a handler cannot list or count the values of ${quote(node)}, because ${type === "opaque" ? "an opaque type" : "a counter"} has no end in a running node. ${LISTING_ADVICE[type]}`,
   }));
+
+/** Finds `Object.values(me.orders)`. The check has an entry for each key that it tries, and a node only for those in use. */
+export const findUnboundedMapListings = ({ objectListings }: Observations): Mistake[] =>
+  objectListings
+    .filter(({ value }) => listOptions(value).some((one) => hasType(one, hasUnboundedKeys)))
+    .map(({ node }) => ({
+      node,
+      text: `${quote(node)} lists every key that the check tries, but a running node has only those in use. Declare the map with partialMapOf, and call its keys(), values() or entries().`,
+    }));
+
+/** A partial map has rules of its own, which hold in any spec. */
+const hasUnboundedKeys = (type: Schema): boolean =>
+  type.kind === "map" &&
+  !isPartialMap(type) &&
+  (isOpaque(type.keys) || type.keys.bound !== undefined);
 
 const isOpaqueValue = (value: Value): boolean =>
   listOptions(value).some((one) => hasType(one, (type) => isOpaque(unwrapType(type))));

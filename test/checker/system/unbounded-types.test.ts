@@ -4,11 +4,11 @@ import { examineSource } from "../check/lint/list-warnings.ts";
 
 /** The handler is on line 8. */
 const examine = (handler: string, claims = "") =>
-  examineSource(`import { counter, forEach, ids, leadsTo, opaque, optional, partialMapOf, range, setOf, system } from "quorate";
+  examineSource(`import { counter, forEach, ids, leadsTo, mapOf, opaque, optional, partialMapOf, range, setOf, system } from "quorate";
 const [Key, Term, Node, Slot] = [opaque("key", 2), counter(2), ids("node", 2), range(0, 2)];
 const keys = Key.values;
 const types = { Term };
-const durable = { seen: setOf(Key), last: optional(Key), terms: partialMapOf(Key, Term), n: Term };
+const durable = { seen: setOf(Key), last: optional(Key), terms: partialMapOf(Key, Term), hits: mapOf(Key, Term), n: Term };
 export const store = system({ name: "store", messages: { Put: { key: Key, term: Term } } })
   .node(Node, { durable, on: { Put(me, m) {
     ${handler}
@@ -38,6 +38,12 @@ test.for([
 ])("the handler %s looks inside an opaque value", (handler) => {
   expect(examine(handler)).toEqual([
     expect.stringMatching(/^spec.ts:8: .* looks inside an opaque/),
+  ]);
+});
+
+test("a handler that lists the entries of a map with opaque keys as an object's is a mistake", () => {
+  expect(examine("me.n = Object.values(me.hits).length;")).toEqual([
+    expect.stringMatching(/^spec.ts:8: Object.values\(me.hits\) lists every key/),
   ]);
 });
 
