@@ -9,6 +9,7 @@
 
 import { hasBoundedDelays, isGuardedClock } from "../../model/definition/clock-guards.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { isSystem } from "../../model/definition/systems.ts";
 import { findBound } from "../../model/semantics/overflow.ts";
 import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
 import { ignoreSpecErrors } from "../../runner/call-spec.ts";
@@ -49,6 +50,8 @@ const examineClock = (model: Model): ClockFindings => {
   const { actions, finiteActions } = model;
   if (!finiteActions.some((action) => isGuardedClock(actions[action])) && !hasBoundedDelays(model))
     return { isHasty: false, restartedActions: [] };
+  // The guard of a system's tick says how late its timers may be, so they have slack without a search.
+  if (isSystem(model)) return { isHasty: true, restartedActions: [] };
   if (!knownByActions.has(actions)) {
     const found = ignoreSpecErrors(() => searchForHaste(model));
     knownByActions.set(actions, found ?? { isHasty: true, restartedActions: [] });

@@ -140,14 +140,20 @@ test.each<[Parameters<typeof orders>[0], string]>([
 );
 
 /** A holder extends its own lease by three seconds each time. */
-const renewal = ({ delay }: { delay: { every: DelayMs } | { after: DelayMs } }) =>
+const renewal = ({
+  delay,
+  maxPauseMs,
+}: {
+  delay: { every: DelayMs } | { after: DelayMs };
+  maxPauseMs?: number;
+}) =>
   system({ name: "renewal" })
     .node("holder", {
       durable: { until: instant },
       timers: { renew: { ...delay, effect: (me) => void (me.until = me.now + 3_000) } },
     })
     .spec({
-      clock: { skewMs: 0, stepMs: 1_000 },
+      clock: { skewMs: 0, stepMs: 1_000, ...(maxPauseMs !== undefined && { maxPauseMs }) },
       faults: NO_FAULTS,
       liveness: { keepsLease: eventuallyAlways((s) => s.now < s.holder.until) },
     });
@@ -164,6 +170,18 @@ test.each<[Parameters<typeof renewal>[0]["delay"], string]>([
   "the goal of keeping a lease of three seconds, with a renewal %j, is %s",
   async (delay, verdict) => {
     expect((await checkSystem(renewal, { delay })).verdict).toBe(verdict);
+  },
+);
+
+test.each([
+  [0, "verified"],
+  [2_000, "violated"],
+])(
+  "renewing that lease every two seconds, with timers up to %i ms late, is %s",
+  async (maxPauseMs, verdict) => {
+    expect((await checkSystem(renewal, { delay: { every: 2_000 }, maxPauseMs })).verdict).toBe(
+      verdict,
+    );
   },
 );
 
