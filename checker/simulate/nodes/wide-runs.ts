@@ -56,7 +56,9 @@ const weighAction = ({ spec }: Model, action: string, run: number): number => {
 const listGrowingFields = ({ variables }: Model, declared: AnySpec): ClimbPlan["fields"] => {
   const kinds = findSystem(declared)!.kinds.map(({ name }) => name);
   const canGrow = (schema: Untyped) =>
-    schema.bound !== undefined || schema.atMost !== undefined || schema.kind === "optional";
+    schema.bound !== undefined ||
+    schema.atMost !== undefined ||
+    (schema.kind === "optional" && !schema.of.isInstant);
   return listAllNumbers(variables.filter(({ name }) => kinds.includes(name)))
     .filter(({ schema }) => canGrow(schema))
     .map((field) => ({ ...field, bound: 1 }));
