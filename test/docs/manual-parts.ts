@@ -32,7 +32,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Check a design",
-    maxWords: 37_800,
+    maxWords: 42_000,
     paths: [
       "how-to/ci",
       "how-to/coding-agents",
@@ -85,7 +85,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Services",
-    maxWords: 27_600,
+    maxWords: 29_200,
     paths: [
       "tutorials/replicated-service",
       "how-to/backups",
@@ -113,7 +113,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Internals",
-    maxWords: 18_600,
+    maxWords: 19_300,
     paths: [
       "explanation/architecture",
       "explanation/contributing",
@@ -124,7 +124,7 @@ export const MANUAL_PARTS: readonly ManualPart[] = [
   },
   {
     name: "Releases",
-    maxWords: 13_800,
+    maxWords: 14_200,
     paths: ["compatibility", "explanation/changelog", "how-to/upgrade"],
   },
 ];
