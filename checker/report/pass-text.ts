@@ -88,7 +88,8 @@ export const describeRaisedCounters = ({ raisedCounters }: Result): string[] => 
   if (risen.length === 0) return [sample];
   const ending = `, in ${sample}`;
   const each = risen.map(([name, value]) => `${name.split("].").at(-1)} up to ${value}`);
-  const all = `counters up to ${Math.max(0, ...Object.values(highest))}`;
+  const hasSizes = risen.some(([name]) => /\.(size|length)$/.test(name));
+  const all = `${hasSizes ? "sizes" : "counters"} up to ${Math.max(0, ...Object.values(highest))}`;
   return [joinNames([...new Set(each)]) + ending, all + ending];
 };
 

@@ -1,5 +1,6 @@
 // Names the parts of a state, and says what kind of part each one is.
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { BoundError } from "../schema/bounds.ts";
 import { formatScalar, formatSchema } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import {
@@ -155,6 +156,10 @@ export class StateLocation {
   /** Creates the error for an assignment to a field or key that this location does not have. */
   createWriteError(name: string): SpecError {
     const { type, path, names } = this;
+    if (type.kind === "map" && type.keys.bound !== undefined && /^\d+$/.test(name))
+      return new BoundError(
+        `${path} was given the key ${name}, which is far beyond ${formatSchema(type.keys)}. Raise the bound of that counter.`,
+      );
     if (type.kind === "map")
       return new SpecError(
         `${path} was given the key ${name}. It has one value for each of ${formatSchema(type.keys)}: assign to its keys one by one.`,

@@ -2,9 +2,11 @@
 // make it grow (../counters/climb.ts), and many short runs then try large arguments. Real nodes repeat each run.
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { findSystem } from "../../../specs/language/system/definition.ts";
+import { isOpaque } from "../../../specs/language/system/opaque.ts";
 import { findSystemStep } from "../../../specs/language/system/steps.ts";
 import { listLargeArguments } from "../../model/definition/large-arguments.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { listLeaves } from "../../model/state/leaves.ts";
 import { listAllNumbers } from "../../model/state/size-fields.ts";
 import type { RaisedCounters } from "../../result.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
@@ -55,11 +57,16 @@ const weighAction = ({ spec }: Model, action: string, run: number): number => {
 
 const listGrowingFields = ({ variables }: Model, declared: AnySpec): ClimbPlan["fields"] => {
   const kinds = findSystem(declared)!.kinds.map(({ name }) => name);
-  const canGrow = (schema: Untyped) =>
+  const nodes = variables.filter(({ name }) => kinds.includes(name));
+  // An optional field of each node also counts as a map, but its keys are only the nodes.
+  const tables = listLeaves(nodes)
+    .filter(({ keys }) => keys.some(([type]) => isOpaque(type) || type.bound !== undefined))
+    .map(({ group }) => `${group.replace(/\[\]$/, "")}.size`);
+  const canGrow = (name: string, schema: Untyped) =>
     schema.bound !== undefined ||
     schema.atMost !== undefined ||
-    (schema.kind === "optional" && !schema.of.isInstant);
-  return listAllNumbers(variables.filter(({ name }) => kinds.includes(name)))
-    .filter(({ schema }) => canGrow(schema))
+    (schema.kind === "optional" && !schema.of.isInstant && tables.includes(name));
+  return listAllNumbers(nodes)
+    .filter(({ name, schema }) => canGrow(name, schema))
     .map((field) => ({ ...field, bound: 1 }));
 };

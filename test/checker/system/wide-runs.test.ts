@@ -4,6 +4,7 @@ import {
   boolean,
   check,
   counter,
+  eventually,
   instance,
   listOf,
   opaque,
@@ -137,4 +138,17 @@ describe.for([
     expect(result.verdict, resultText(result)).toBe("verified");
     expect(result.raisedCounters?.runs).toBeGreaterThan(0);
   });
+});
+
+test("a table with a row for each value of a counter is verified, although the runs outgrow its keys", async () => {
+  const Version = counter(2);
+  const outbox = () =>
+    system({ name: "outbox", messages: {} })
+      .node("shop", {
+        durable: { version: Version, pending: partialMapOf(Version, boolean) },
+        requests: { change: { effect: (me) => void me.pending.set(++me.version, true) } },
+      })
+      .spec({ liveness: { isCounted: eventually((s) => s.shop.version >= 0) } });
+  const result = await check(instance(outbox, {}), options);
+  expect(result.verdict, resultText(result)).toBe("verified");
 });

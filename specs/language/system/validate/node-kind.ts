@@ -142,6 +142,10 @@ const validateTimer = (location: string, timer: Untyped, kind: NodeKind): void =
   const maps = Object.keys(fields).filter((name) => fields[name].kind === "map");
   if (forEach === undefined) return;
   if (maps.includes(forEach)) return validateRows(`${location}.forEach`, forEach, fields[forEach]);
+  if (typeof forEach === "string" && ["set", "list"].includes(fields[forEach]?.kind))
+    throw new SpecError(
+      `${location}.forEach: ${forEach} is a ${fields[forEach].kind}, but forEach needs a map. Declare it with partialMapOf, or leave out forEach, and loop over me.${forEach} in the effect.`,
+    );
   const advice = suggestion(typeof forEach === "string" ? forEach : "?", maps, "maps");
   throw new SpecError(`${location}.forEach: expected the name of a field that is a map; ${advice}`);
 };
