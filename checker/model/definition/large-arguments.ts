@@ -22,15 +22,32 @@ export const listLargeArguments = (spec: AnySpec): number[] => {
     .flatMap((kind) => listNumbers(getFields(kind)))
     .filter(({ schema }) => schema.kind === "range" && !("bound" in schema))
     .map(({ end }) => end);
-  const literals = [...requests, ...kinds.flatMap((kind) => Object.values(kind.on))]
-    .flatMap(({ guard, effect }) => `${guard} ${effect}`.match(/\b\d[\d_]*(e\d+)?\b/g) ?? [])
-    .map((text) => Number(text.replaceAll("_", "")));
-  const limits = [...new Set([...rangeEnds, ...literals])]
+  const limits = [...new Set([...rangeEnds, ...listLiterals(spec)])]
     .filter((limit) => limit >= MIN_LIMIT && limit <= MAX_LIMIT)
     .slice(0, MAX_LIMITS);
   const numbers = [...ALWAYS_TRIED, ...limits.flatMap((limit) => [limit, limit + 1])];
   return [...new Set(numbers)].sort((a, b) => a - b);
 };
+
+/** It is above the usual batches of 100 and 128. */
+const MIN_BURST = 130;
+/** Each step of the reference semantics copies a list, so longer bursts would take too long. */
+const MAX_BURST = 1_100;
+
+/** Returns how often a run repeats one request, to fill a list beyond the size of any batch in the handlers. */
+export const findBurstLength = (spec: AnySpec): number =>
+  Math.max(
+    MIN_BURST,
+    ...listLiterals(spec)
+      .map((size) => size + 2)
+      .filter((length) => length <= MAX_BURST),
+  );
+
+const listLiterals = (spec: AnySpec): number[] =>
+  findSystem(spec)!
+    .kinds.flatMap(({ requests, on, timers }) => [requests, on, timers].flatMap(Object.values))
+    .flatMap(({ guard, effect }) => `${guard} ${effect}`.match(/\b\d[\d_]*(e\d+)?\b/g) ?? [])
+    .map((text) => Number(text.replaceAll("_", "")));
 
 const listNumbers = (types: Untyped) =>
   listNumberFields(Object.entries<Untyped>(types).map(([name, schema]) => ({ name, schema })));

@@ -58,7 +58,7 @@ export const toRealType: (type: Untyped) => Schema = memoizeByObject((type: Unty
   switch (kind) {
     case "range":
       return createUnlisted(
-        { kind, title: "the whole numbers from 0", bound: type.bound },
+        { kind, title: "the whole numbers from 0 to 2 ** 53 - 1", bound: type.bound },
         isCount,
       );
     case "optional":

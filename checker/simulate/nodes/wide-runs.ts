@@ -1,5 +1,5 @@
 // Random runs of a system with wide types (model/definition/wide-system.ts). Each counter, list, set and map gets climbs that
-// make it grow (../counters/climb.ts), and many short runs then try large arguments. Real nodes repeat each run.
+// make it grow (../counters/climb.ts), bursts of requests fill the lists (bursts.ts), and many short runs try large arguments. Real nodes repeat each run.
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { findSystem } from "../../../specs/language/system/definition.ts";
 import { isOpaque } from "../../../specs/language/system/opaque.ts";
@@ -13,6 +13,7 @@ import type { Untyped } from "../../runner/schema/schema.ts";
 import { type ClimbPlan, Climbs } from "../counters/climb.ts";
 import type { CounterRun, RunFailure } from "../counters/counter-run.ts";
 import { shortenRun } from "../counters/shorten-run.ts";
+import { tryBursts } from "./bursts.ts";
 import { repeatOnRealNodes } from "./real-nodes.ts";
 import { selectLargeChoices, selectSmallChoices } from "./select-choices.ts";
 
@@ -42,7 +43,10 @@ export function* runWideSystem(model: Model, declared: AnySpec): Generator<void,
     steps: listLargeArguments(declared).length > 0 ? STEPS_WITH_LARGE_ARGUMENTS : 0,
     selectChoices: selectLargeChoices,
   });
-  const found = (yield* climbs.search()) ?? (yield* shortRuns.search());
+  const found =
+    (yield* climbs.search()) ??
+    (yield* shortRuns.search()) ??
+    (yield* tryBursts(model, declared, fields));
   const summary = { ...climbs.summary, runs: climbs.summary.runs + shortRuns.summary.runs };
   return found === undefined ? { summary } : { summary, failing: yield* shortenRun(...found) };
 }

@@ -4,8 +4,8 @@ import {
   boolean,
   check,
   counter,
-  eventually,
   instance,
+  leadsTo,
   listOf,
   opaque,
   partialMapOf,
@@ -34,6 +34,26 @@ const queue = ({ isBroken }: { isBroken: boolean }) =>
       },
     })
     .spec({ invariants: { keepsAll: (s) => !s.worker.lostOne } });
+
+/** It sends a batch of 100, and then clears the whole queue. */
+const batcher = ({ isBroken }: { isBroken: boolean }) =>
+  system({ name: "batcher", messages: {} })
+    .node("worker", {
+      durable: { queue: listOf(boolean, { atMost: 2 }), added: counter(2), sent: counter(2) },
+      requests: { add: { effect: (me) => void (me.added = me.sent + me.queue.push(true)) } },
+      timers: {
+        flush: {
+          every: 10,
+          effect(me) {
+            me.sent += me.queue.slice(0, 100).length;
+            me.queue = isBroken ? [] : me.queue.slice(100);
+          },
+        },
+      },
+    })
+    .spec({
+      invariants: { keepsAll: ({ worker }) => worker.sent + worker.queue.length === worker.added },
+    });
 
 /** It drops every balance when a fourth account is opened. The invariant lists the accounts. */
 const bank = ({ isBroken }: { isBroken: boolean }) => {
@@ -119,6 +139,7 @@ const mail = ({ isBroken }: { isBroken: boolean }) => {
 
 describe.for([
   { bug: "a list of eight rows", make: queue, verdict: "violated", steps: 8 },
+  { bug: "more rows than a batch", make: batcher, verdict: "violated", steps: 102 },
   { bug: "a fourth opaque value", make: bank, verdict: "violated", steps: 4 },
   { bug: "an argument that leaves a range", make: shop, verdict: "error", steps: 1 },
   { bug: "an argument that the code names", make: till, verdict: "violated", steps: 1 },
@@ -148,7 +169,14 @@ test("a table with a row for each value of a counter is verified, although the r
         durable: { version: Version, pending: partialMapOf(Version, boolean) },
         requests: { change: { effect: (me) => void me.pending.set(++me.version, true) } },
       })
-      .spec({ liveness: { isCounted: eventually((s) => s.shop.version >= 0) } });
+      .spec({
+        liveness: {
+          isQueued: leadsTo(
+            (s) => s.shop.version > 0,
+            (s) => s.shop.pending.size > 0,
+          ),
+        },
+      });
   const result = await check(instance(outbox, {}), options);
   expect(result.verdict, resultText(result)).toBe("verified");
 });
