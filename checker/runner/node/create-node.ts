@@ -10,6 +10,7 @@ import { RecordWriter } from "./record-writer.ts";
 import { StoredNode } from "./stored-node.ts";
 import { WallTimers } from "./wall-timers.ts";
 
+/** The options of `createNode`: the name of the node, its transport and its storage. */
 export interface CreateNodeOptions {
   /** This node's name, such as `"server"` or `"client2"`. */
   readonly id: string;
