@@ -16,7 +16,7 @@ export const twoEntries = instance("two-entries", { nodes: 2, entries: 2, batch:
 export const votesTwice = mutant(two, "a node votes for every candidate", {
   nodes: { node: { on: { Ask: (me, m) => me.send(m.from, { type: "Vote", term: m.term }) } } },
   breaks: "oneLeaderPerTerm",
-  also: ["acknowledgedSurvives", "committedIsAcknowledged"],
+  also: ["committedIsAcknowledged"],
 });
 
 export const ignoresLog = mutant(three, "a node votes for a candidate whose log is behind", {
@@ -71,4 +71,5 @@ export const keepsConflict = mutant(three, "a follower keeps an entry that confl
     },
   },
   breaks: "committedIsAcknowledged",
+  also: ["acknowledgedSurvives"],
 });
