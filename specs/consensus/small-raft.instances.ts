@@ -73,3 +73,8 @@ export const keepsConflict = mutant(three, "a follower keeps an entry that confl
   breaks: "committedIsAcknowledged",
   also: ["acknowledgedSurvives"],
 });
+
+export const neverCommits = mutant(two, "a leader ignores that its entries are stored", {
+  nodes: { node: { on: { Stored: () => {} } } },
+  breaks: "acknowledgedInSecondTerm",
+});
