@@ -39,6 +39,9 @@ export const examineSource = (
   const module = { exports: {} };
   new Function("require", "module", code)((name: string) => modules[name] ?? quorate, module);
   specs.push(...Object.values<language.AnySpec>(module.exports).filter(findSystem));
+  // The manual's systems are made by functions, and exported as instances.
+  const instances = Object.values<{ spec: language.AnySpec }>(module.exports);
+  if (specs.length === 0) specs.push(...instances.map((one) => one?.spec).filter(findSystem));
   const found = specs.map((one) => findSpecMistakes(file, one, folder));
   const mistakes = found.flatMap((one) => one.mistakes);
   return {
