@@ -51,7 +51,7 @@ const GROUPS = [
   {
     // These run the command too, and start real servers and processes.
     name: "runtime",
-    patterns: ["test/impl/{cli,processes}/**", "test/impl/runtime/{server,tcp,wal}/**"],
+    patterns: ["test/impl/{cli,processes,system}/**", "test/impl/runtime/{server,tcp,wal}/**"],
     setupFiles: [],
   },
 ];

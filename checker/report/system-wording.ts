@@ -5,7 +5,7 @@
 //     printed         shop: bank's handler of Charge(id=order1) from shop: the effect threw …
 //
 // Messages reach the report as text, also from other threads and from JSON.
-// test/checker/system/wording.ci.test.ts looks for terms that this file has missed.
+// test/checker/cli/system/wording.ci.test.ts looks for terms that this file has missed.
 
 import type { AnySpec } from "../../specs/language/index.ts";
 import { UNNAMED_GUARD } from "../../specs/language/process-metadata.ts";

@@ -1,8 +1,8 @@
 // Reports on a system speak of its nodes, handlers and timers, and never of the spec that it compiles to.
 import { expect, test } from "vitest";
-import { createProject } from "../cli/create-project.ts";
-import { runCli } from "../cli/run-cli.ts";
-import { FOREIGN_TERMS, SHOP } from "./faulty-shop.ts";
+import { FOREIGN_TERMS, SHOP } from "../../system/faulty-shop.ts";
+import { createProject } from "../create-project.ts";
+import { runCli } from "../run-cli.ts";
 
 const checkShop = async (constants: string, ...flags: string[]): Promise<string> => {
   const project = createProject({ "shop.js": SHOP });

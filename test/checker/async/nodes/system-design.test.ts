@@ -1,9 +1,9 @@
 // `world.nodes` compares code that was written by hand with a system.
 import { expect, test } from "vitest";
-import { scenario, scenarioText } from "../../../checker/async/index.ts";
-import { exploreWithoutShrinking } from "../async/nodes/find-failure.ts";
-import { checkout } from "./checkout.ts";
-import { FOREIGN_TERMS } from "./faulty-shop.ts";
+import { scenario, scenarioText } from "../../../../checker/async/index.ts";
+import { checkout } from "../../system/checkout.ts";
+import { FOREIGN_TERMS } from "../../system/faulty-shop.ts";
+import { exploreWithoutShrinking } from "./find-failure.ts";
 
 type Bug = "none" | "forgets" | "answers early" | "never retries";
 type Table<T> = Record<string, T>;

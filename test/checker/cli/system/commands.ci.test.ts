@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createProject } from "../cli/create-project.ts";
-import { runCli } from "../cli/run-cli.ts";
-import { FOREIGN_TERMS, SHOP } from "./faulty-shop.ts";
+import { FOREIGN_TERMS, SHOP } from "../../system/faulty-shop.ts";
+import { createProject } from "../create-project.ts";
+import { runCli } from "../run-cli.ts";
 
 const BROKEN = `${SHOP}export const forgetful = instance(shop, { bug: "forgets", clients: 1 });`;
 

@@ -2,16 +2,16 @@
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { exploreInTerminal } from "../../../checker/cli/explore/explore-in-terminal.ts";
+import { exploreInTerminal } from "../../../../checker/cli/explore/explore-in-terminal.ts";
 import {
   getInstancePath,
   getPort,
   startExploreServer,
-} from "../../../checker/cli/explore/explore-server.ts";
-import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
-import { instance, mutant } from "../../../specs/language/index.ts";
-import { checkout } from "./checkout.ts";
-import { FOREIGN_TERMS } from "./faulty-shop.ts";
+} from "../../../../checker/cli/explore/explore-server.ts";
+import { buildSpecTests } from "../../../../checker/testing/spec-tests.ts";
+import { instance, mutant } from "../../../../specs/language/index.ts";
+import { checkout } from "../../system/checkout.ts";
+import { FOREIGN_TERMS } from "../../system/faulty-shop.ts";
 
 const one = instance(checkout, {});
 
