@@ -17,14 +17,14 @@ import type { ReportContext } from "./context.ts";
 import { listLimitingBounds } from "./merged-text.ts";
 import { summarizeSkippedChecks } from "./skipped-text.ts";
 import { describeStops } from "./stop-text.ts";
-import { describeFaults } from "./system-faults.ts";
+import { describeChangedFaults } from "./system-faults.ts";
 import { restateResult } from "./system-wording.ts";
 import { fitRows, formatCount, joinNames, type Row, type Wordings } from "./text-layout.ts";
 
 export const buildPassRows = (result: Result, context: ReportContext): Row[] =>
   fitRows([
     ["holds", describeProperties(result, context.spec)],
-    ["faults", [describeFaults(context.spec)].filter(Boolean)],
+    ["faults", describeChangedFaults(context.spec)],
     ["if", describeConditions(listAssumptions(result), context.spec)],
     describeScope(result, context),
     ["sampled", describeRaisedCounters(result)],

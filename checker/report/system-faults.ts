@@ -23,3 +23,10 @@ export const describeFaults = (spec: AnySpec | undefined): string => {
   if (tried.length === 0) return "none was tried";
   return joinNames(tried) + (untried.length > 0 ? `; not tried: ${joinNames(untried)}` : "");
 };
+
+/** A pass names the faults only if the author has changed them. */
+export const describeChangedFaults = (spec: AnySpec | undefined): string[] => {
+  const { stayDown = {}, ...switches } = findSystem(spec)?.faults ?? {};
+  const isChanged = Object.values(switches).includes(false) || Object.keys(stayDown).length > 0;
+  return isChanged ? [describeFaults(spec)] : [];
+};
