@@ -21,7 +21,7 @@ const isInternal = (path: string): boolean =>
  * spec.
  */
 const CHECKER_ENTRY_FILES =
-  /[/\\]checker[/\\](model[/\\]call-spec|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
+  /[/\\]checker[/\\](runner[/\\]call-spec|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
 /** In the package these files are part of chunks, so their functions are recognized by name. */
 const CHECKER_ENTRY_FUNCTIONS =
   /^\s+at (async )?(\w+\.)?(callSpec|runCheck|check|simulate) \(.*[/\\]checker[/\\]chunks[/\\]/;
