@@ -1,7 +1,11 @@
 // A client may pass any number for a `counter`. The large ones that matter are those around a limit of the system itself, such
 // as 101 for `range(0, 100)`, or 1,000 and 1,001 for `if (amount > 1_000)`.
 import type { AnySpec } from "../../../specs/language/spec.ts";
-import { findSystem, getFields } from "../../../specs/language/system/definition.ts";
+import {
+  findSystem,
+  getFields,
+  type SystemDefinition,
+} from "../../../specs/language/system/definition.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import { listNumberFields } from "../state/numbers.ts";
 
@@ -22,32 +26,23 @@ export const listLargeArguments = (spec: AnySpec): number[] => {
     .flatMap((kind) => listNumbers(getFields(kind)))
     .filter(({ schema }) => schema.kind === "range" && !("bound" in schema))
     .map(({ end }) => end);
-  const limits = [...new Set([...rangeEnds, ...listLiterals(spec)])]
+  const limits = [
+    ...new Set([...rangeEnds, ...listHandlerFunctions(findSystem(spec)!).flatMap(listLiterals)]),
+  ]
     .filter((limit) => limit >= MIN_LIMIT && limit <= MAX_LIMIT)
     .slice(0, MAX_LIMITS);
   const numbers = [...ALWAYS_TRIED, ...limits.flatMap((limit) => [limit, limit + 1])];
   return [...new Set(numbers)].sort((a, b) => a - b);
 };
 
-/** It is above the usual batches of 100 and 128. */
-const MIN_BURST = 130;
-/** Each step of the reference semantics copies a list, so longer bursts would take too long. */
-const MAX_BURST = 1_100;
+export const listHandlerFunctions = ({ kinds }: SystemDefinition): object[] =>
+  kinds
+    .flatMap(({ requests, on, timers }) => [requests, on, timers].flatMap(Object.values))
+    .flatMap(({ guard, effect }) => (guard === undefined ? [effect] : [guard, effect]));
 
-/** Returns how often a run repeats one request, to fill a list beyond the size of any batch in the handlers. */
-export const findBurstLength = (spec: AnySpec): number =>
-  Math.max(
-    MIN_BURST,
-    ...listLiterals(spec)
-      .map((size) => size + 2)
-      .filter((length) => length <= MAX_BURST),
-  );
-
-const listLiterals = (spec: AnySpec): number[] =>
-  findSystem(spec)!
-    .kinds.flatMap(({ requests, on, timers }) => [requests, on, timers].flatMap(Object.values))
-    .flatMap(({ guard, effect }) => `${guard} ${effect}`.match(/\b\d[\d_]*(e\d+)?\b/g) ?? [])
-    .map((text) => Number(text.replaceAll("_", "")));
+/** Lists the whole numbers in the text of a function. */
+export const listLiterals = (fn: object): number[] =>
+  (String(fn).match(/\b\d[\d_]*(e\d+)?\b/g) ?? []).map((text) => Number(text.replaceAll("_", "")));
 
 const listNumbers = (types: Untyped) =>
   listNumberFields(Object.entries<Untyped>(types).map(([name, schema]) => ({ name, schema })));

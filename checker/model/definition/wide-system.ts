@@ -3,7 +3,7 @@
 //     declared                      in the wide spec
 //     counter(2)                    counts far beyond the largest argument, and to 40 as the key of a map
 //     opaque("key", 2)              8 values
-//     listOf(Job, { atMost: 2 })    more rows than any batch in the code, and at least 130; so does a set
+//     listOf(Job, { atMost: 2 })    1,150 rows, and so for a set
 //     args: { amount: counter(2) }  0 to 5, and the numbers around those in the system's own code
 //
 // Such a spec is too large to search, but plain states take its steps as fast as any others. It has no goals, because a
@@ -36,11 +36,11 @@ import { createDomain } from "../../../specs/language/types/domain.ts";
 import { isDeclaredPartial } from "../../../specs/language/types/map-type.ts";
 import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
-import { findBurstLength, listLargeArguments } from "./large-arguments.ts";
+import { listLargeArguments } from "./large-arguments.ts";
 import { listWideValuesIn } from "./wide-listings.ts";
 
-/** The rows that a list may gain after a burst of requests. */
-const SPARE_ROWS = 20;
+/** Each step of the reference semantics copies a list, so filling a longer one would take too long. */
+export const MAX_ROWS = 1_150;
 const MAX_COUNTER_KEY = 40;
 const MIN_OPAQUE_VALUES = 8;
 /** A counter that is an argument takes all values up to this one, or up to its bound. */
@@ -60,7 +60,7 @@ export const widenInstance = (instance: Instance<AnySpec>): Instance<AnySpec> =>
 
 const widenSpec = memoizeByObject((spec: AnySpec): AnySpec => {
   const system = findSystem(spec)!;
-  const types = new WideTypes(listLargeArguments(spec), findBurstLength(spec) + SPARE_ROWS);
+  const types = new WideTypes(listLargeArguments(spec));
   const definition = widenDefinition(system, types);
   const { invariants, steps, derived }: Untyped = spec;
   return findRecompiler(spec)!(definition, (claims) => ({
@@ -102,15 +102,13 @@ class WideTypes {
   /** The wide type of each declared `counter` and `opaque`, whose values a property may list. */
   readonly listed = new Map<Untyped, Untyped>();
   readonly #largeArguments: readonly number[];
-  readonly #maxRows: number;
   readonly #counter: Untyped;
   readonly #keyCounter = counter(MAX_COUNTER_KEY);
 
-  constructor(largeArguments: readonly number[], maxRows: number) {
-    this.#maxRows = maxRows;
+  constructor(largeArguments: readonly number[]) {
     this.#largeArguments = largeArguments;
     // An error must not name a bound that the author has not written.
-    this.#counter = Object.assign(counter(3 * Math.max(maxRows, ...largeArguments)), {
+    this.#counter = Object.assign(counter(3 * Math.max(MAX_ROWS, ...largeArguments)), {
       title: "the whole numbers from 0",
     });
   }
@@ -123,7 +121,7 @@ class WideTypes {
     if (isOpaque(type)) return this.#widenOpaque(type);
     if (type.kind === "range" && type.bound !== undefined) return this.#widenCounter(type, use);
     // All values of an argument are listed, so its lists stay short.
-    const atMost = use === "argument" ? type.atMost : Math.max(type.atMost ?? 0, this.#maxRows);
+    const atMost = use === "argument" ? type.atMost : Math.max(type.atMost ?? 0, MAX_ROWS);
     switch (type.kind) {
       case "optional":
         return optional(this.#widen(type.of, use));

@@ -5,16 +5,19 @@
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { findSystem } from "../../../specs/language/system/definition.ts";
 import { findSystemStep } from "../../../specs/language/system/steps.ts";
-import { findBurstLength } from "../../model/definition/large-arguments.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { MAX_ROWS } from "../../model/definition/wide-system.ts";
 import type { NumberField } from "../../model/state/numbers.ts";
 import { createRandom } from "../../platform/random.ts";
 import { CounterRun, type RunFailure } from "../counters/counter-run.ts";
+import { listCodeNumbers } from "./code-numbers.ts";
 import { repeatOnRealNodes } from "./real-nodes.ts";
 import { selectSmallChoices } from "./select-choices.ts";
 
 /** The seed is fixed, so that a check has the same result every time. */
 const SEED = 1;
+/** It is above the usual batches of 100 and 128. */
+const MIN_BURST = 130;
 /** A burst ends once no list has grown for this many steps. */
 const MAX_IDLE_STEPS = 30;
 /** This many walks start from the full lists. */
@@ -30,14 +33,21 @@ export function* tryBursts(
   const lists = fields.filter(({ schema }) => schema.kind === "list" || schema.kind === "set");
   const requests = model.actions.filter((action) => getType(model, action) === "requests");
   if (lists.length === 0) return undefined;
+  const length = findBurstLength(declared);
   for (const request of requests) {
     const run = new CounterRun(model, 0);
-    yield* takeBurst(model, run, request, lists, findBurstLength(declared));
+    yield* takeBurst(model, run, request, lists, length);
     if (run.failure !== undefined) return [run, run.failure];
     repeatOnRealNodes(model, findSystem(declared)!, run.steps);
   }
   return undefined;
 }
+
+/** Any number in the handlers may be the size of a batch. The walks need room for further rows. */
+const findBurstLength = (declared: AnySpec): number => {
+  const lengths = listCodeNumbers(findSystem(declared)!).map((size) => size + 2);
+  return Math.max(MIN_BURST, ...lengths.filter((length) => length + WALK_LENGTH <= MAX_ROWS));
+};
 
 const getType = ({ spec }: Model, { name }: ModelAction): string =>
   findSystemStep(spec, name)!.type;

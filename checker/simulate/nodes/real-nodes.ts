@@ -17,7 +17,7 @@ import {
 import { findSystemStep, type HandlerStep } from "../../../specs/language/system/steps.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { formatStep } from "../../model/semantics/step.ts";
-import { NodeCore, type Output } from "../../runner/node/node-core.ts";
+import { NodeCore, type Output, type TimerOrder } from "../../runner/node/node-core.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import type { RunStep } from "../../trace/reconstruct-run.ts";
 import { isSameValue, WideCodec } from "./real-values.ts";
@@ -41,6 +41,28 @@ export const repeatOnRealNodes = (
   }
 };
 
+/** A number that doubles with each retry outgrows a counter within this many. */
+const UNANSWERED_RETRIES = 64;
+const MAX_RETRIED_TIMERS = 8;
+
+/**
+ * Repeats a run, and then lets each running timer fire again and again while no message arrives, as when a peer is down.
+ * The spec cannot follow, because its numbers end much sooner than those of a node.
+ * @throws SpecError if a node stops.
+ */
+export const retryOnRealNodes = (
+  model: Model,
+  declared: SystemDefinition,
+  steps: readonly RunStep[],
+): void => {
+  // A timer waits for the clock, and the author's own bounds may rule such a run out.
+  const { within, allow, faultsWithin } = model.instance.options;
+  if (declared.clock !== undefined || (within ?? allow ?? faultsWithin) !== undefined) return;
+  const nodes = new RealNodes(model, declared, undefined);
+  for (const step of steps) nodes.take(step);
+  nodes.fireRunningTimers();
+};
+
 const nameNode = ({ ids, name }: NodeKind, id: Untyped): string => ids?.nameOf(id) ?? name;
 
 class RealNodes {
@@ -52,6 +74,8 @@ class RealNodes {
   readonly #records = new Map<string, string[]>();
   /** Every message that was ever sent, with its sender and its receiver, as JSON. */
   readonly #sent = new Set<string>();
+  /** The timers that run, by their node, name and key. */
+  readonly #timers = new Map<string, [node: string, timer: TimerOrder]>();
   /** What the next calls of a node's `random` return. */
   #draws: number[] = [];
   #calls = 0;
@@ -87,6 +111,21 @@ class RealNodes {
         ([one, type]) => !isSameValue(type, checked[one], real[one]),
       ) ?? [];
     return field && `${name} gets another value of ${field}`;
+  }
+
+  fireRunningTimers(): void {
+    for (const [name, timer] of [...this.#timers.values()].slice(-MAX_RETRIED_TIMERS)) {
+      for (let retry = 1; retry <= UNANSWERED_RETRIES; retry++) {
+        try {
+          this.#cores.get(name)!.fire(timer.name, timer.key);
+        } catch (cause) {
+          throw new SpecError(
+            `a running node stops if its timer ${timer.name} fires ${retry} more times while no message arrives: ${(cause as Error).message} If a number grows with each retry, limit it with Math.min.`,
+            { cause },
+          );
+        }
+      }
+    }
   }
 
   #start(name: string): void {
@@ -137,7 +176,12 @@ class RealNodes {
     return undefined;
   }
 
-  #collect(name: string, { changes, messages }: Output): void {
+  #collect(name: string, { changes, messages, timers }: Output): void {
+    for (const timer of timers) {
+      const id = JSON.stringify([name, timer.name, timer.key]);
+      if (timer.delayMs === undefined) this.#timers.delete(id);
+      else this.#timers.set(id, [name, timer]);
+    }
     if (changes.length > 0) this.#records.get(name)!.push(JSON.stringify(changes));
     for (const { to, message } of messages) this.#sent.add(JSON.stringify([name, to, message]));
   }

@@ -14,13 +14,15 @@ import { type ClimbPlan, Climbs } from "../counters/climb.ts";
 import type { CounterRun, RunFailure } from "../counters/counter-run.ts";
 import { shortenRun } from "../counters/shorten-run.ts";
 import { tryBursts } from "./bursts.ts";
-import { repeatOnRealNodes } from "./real-nodes.ts";
+import { repeatOnRealNodes, retryOnRealNodes } from "./real-nodes.ts";
 import { selectLargeChoices, selectSmallChoices } from "./select-choices.ts";
 
 const STEPS_PER_FIELD = 1_000;
 const [MIN_STEPS, MAX_STEPS] = [1_500, 6_000];
 const STEPS_WITH_LARGE_ARGUMENTS = 2_000;
 const LAST_WALK_LENGTH = 40;
+/** Each of the first runs is cut off after this many steps, and its timers then retry. */
+const RETRY_POINTS = [4, 12, 2, 30];
 
 export interface WideOutcome {
   readonly summary: RaisedCounters;
@@ -30,10 +32,16 @@ export interface WideOutcome {
 /** `declared` is the spec that `model` is the wide form of. */
 export function* runWideSystem(model: Model, declared: AnySpec): Generator<void, WideOutcome> {
   const fields = listGrowingFields(model, declared);
+  let confirmed = 0;
   const shared: Partial<ClimbPlan> = {
     lastWalkLength: LAST_WALK_LENGTH,
     weigh: (action, run) => weighAction(model, action.name, run),
-    confirm: (run) => repeatOnRealNodes(model, findSystem(declared)!, run.steps),
+    confirm: ({ steps }) => {
+      repeatOnRealNodes(model, findSystem(declared)!, steps);
+      // Most runs end with their work done, so the retries start from an early step.
+      if (confirmed < RETRY_POINTS.length)
+        retryOnRealNodes(model, findSystem(declared)!, steps.slice(0, RETRY_POINTS[confirmed++]));
+    },
   };
   const steps = Math.min(Math.max(STEPS_PER_FIELD * fields.length, MIN_STEPS), MAX_STEPS);
   const climbs = new Climbs(model, { ...shared, fields, steps, selectChoices: selectSmallChoices });

@@ -35,7 +35,9 @@ const queue = ({ isBroken }: { isBroken: boolean }) =>
     })
     .spec({ invariants: { keepsAll: (s) => !s.worker.lostOne } });
 
-/** It sends a batch of 100, and then clears the whole queue. */
+const BATCH = 150;
+
+/** It sends a batch, and then clears the whole queue. */
 const batcher = ({ isBroken }: { isBroken: boolean }) =>
   system({ name: "batcher", messages: {} })
     .node("worker", {
@@ -45,8 +47,8 @@ const batcher = ({ isBroken }: { isBroken: boolean }) =>
         flush: {
           every: 10,
           effect(me) {
-            me.sent += me.queue.slice(0, 100).length;
-            me.queue = isBroken ? [] : me.queue.slice(100);
+            me.sent += me.queue.slice(0, BATCH).length;
+            me.queue = isBroken ? [] : me.queue.slice(BATCH);
           },
         },
       },
@@ -139,7 +141,7 @@ const mail = ({ isBroken }: { isBroken: boolean }) => {
 
 describe.for([
   { bug: "a list of eight rows", make: queue, verdict: "violated", steps: 8 },
-  { bug: "more rows than a batch", make: batcher, verdict: "violated", steps: 102 },
+  { bug: "more rows than a batch", make: batcher, verdict: "violated", steps: BATCH + 2 },
   { bug: "a fourth opaque value", make: bank, verdict: "violated", steps: 4 },
   { bug: "an argument that leaves a range", make: shop, verdict: "error", steps: 1 },
   { bug: "an argument that the code names", make: till, verdict: "violated", steps: 1 },
@@ -180,3 +182,24 @@ test("a table with a row for each value of a counter is verified, although the r
   const result = await check(instance(outbox, {}), options);
   expect(result.verdict, resultText(result)).toBe("verified");
 });
+
+test.for([
+  [Infinity, "error"],
+  [8, "verified"],
+] as const)(
+  "a wait that doubles with each retry, up to 2 ** %d, gives %s",
+  async ([limit, verdict]) => {
+    const backoff = () =>
+      system({ name: "backoff" })
+        .node("caller", {
+          durable: { tries: counter(2), wait: counter(4) },
+          timers: {
+            retry: { every: 10, effect: (me) => void (me.wait = 2 ** Math.min(++me.tries, limit)) },
+          },
+        })
+        .spec({ invariants: { waits: ({ caller }) => caller.tries === 0 || caller.wait > 0 } });
+    const result = await check(instance(backoff, {}), options);
+    expect(result.verdict, resultText(result)).toBe(verdict);
+    if (verdict === "error") expect(result.message).toContain("limit it with Math.min");
+  },
+);
