@@ -446,6 +446,8 @@ export interface NetworkRoom {
   readonly isWide?: true;
   /** With `isWide`, how many keys its tables have, if the runs have filled them. */
   readonly keys?: number;
+  /** With `isWide`, the limits of its handlers that were lowered, such as `{ 100000: 12 }`. */
+  readonly limits?: { readonly [written: number]: number };
 }
 
 /** What the random runs beyond the bounds of the counters have covered. */

@@ -3,15 +3,11 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../core/model/definition/build-model.ts";
 import type { Model } from "../../core/model/definition/model.ts";
-import {
-  applyRoom,
-  getRoomForKeys,
-  removeRoom,
-  WIDE_ROOM,
-} from "../../core/model/definition/network-room.ts";
+import { applyRoomAndLimits } from "../../core/loader/limits/lower-limits.ts";
+import { removeRoom } from "../../core/model/definition/network-room.ts";
 import { isSystem } from "../../core/model/definition/systems.ts";
 import { canWiden } from "../../core/model/definition/wide-system.ts";
-import type { CheckOptions, Result } from "../../core/result.ts";
+import type { CheckOptions, NetworkRoom, Result } from "../../core/result.ts";
 import { runInSlices } from "../../core/search/run-search.ts";
 import { buildResult } from "./build-result.ts";
 import { addRunFailure, NO_SEARCH } from "./counter-check.ts";
@@ -29,8 +25,8 @@ export const checkBeyondBounds = async (
   if (!canWiden(declared)) return isOpen ? result : nameSkippedRuns(declared, result);
   const { runWideSystem } = await import("../simulate/nodes/wide-runs.ts");
   let model!: Model;
-  const buildWideModel = (keys?: number): Model => {
-    const wide = applyRoom(declared, keys === undefined ? WIDE_ROOM : getRoomForKeys(keys));
+  const buildWideModel = (room: NetworkRoom): Model => {
+    const wide = applyRoomAndLimits(declared, room);
     const selected = options.properties?.filter((name) => wide.spec.properties.includes(name));
     model = buildModel(wide, selected, false);
     return model;
@@ -57,17 +53,10 @@ export const checkBeyondBounds = async (
       message,
     };
   }
-  const { summary, failing, missedGoal, unreachedSize } = value!;
+  const { summary, failing, missedGoal } = value!;
   if (failing !== undefined)
     return buildResult(model, addRunFailure(toEvidence(spent), ...failing), options);
-  if (missedGoal === undefined) {
-    const sampled = { ...spent, raisedCounters: summary };
-    if (unreachedSize === undefined) return sampled;
-    return addSkippedRuns(
-      sampled,
-      `the runs with ${unreachedSize} rows, because they reach only about 1100; make that limit a constant of the instance, and check it at 2`,
-    );
-  }
+  if (missedGoal === undefined) return { ...spent, raisedCounters: summary };
   const { name, cause } = missedGoal;
   const properties = {
     ...result.properties,
@@ -82,13 +71,9 @@ const nameSkippedRuns = ({ options }: Instance<AnySpec>, result: Result): Result
     options.init === undefined
       ? "this spec changes more of its system than handlers and properties"
       : "the instance has an init of its own; give the first values under the nodes' init";
-  return addSkippedRuns(result, `the random runs beyond the bounds, because ${reason}`);
+  const message = `the random runs beyond the bounds, because ${reason}`;
+  return { ...result, skipped: [...(result.skipped ?? []), { check: "random-runs", message }] };
 };
-
-const addSkippedRuns = (result: Result, message: string): Result => ({
-  ...result,
-  skipped: [...(result.skipped ?? []), { check: "random-runs", message }],
-});
 
 /** What was proved within the bounds stays proved, and the counts stay those of that search. */
 const toEvidence = (result: Result): Evidence => {

@@ -157,6 +157,11 @@ const SEARCH_NAMES: Readonly<Record<NonNullable<Result["foundWith"]>, string>> =
 export const buildFoundRow = ({ foundWith, foundByRandomRuns, violations }: Result): Row => {
   const [trace] = violations;
   const bounds = trace?.beyondCounters ? " beyond the bounds of the counters" : "";
+  const lowered = Object.entries(trace?.room?.limits ?? {}).map(([was, is]) => `${was} to ${is}`);
+  if (lowered.length > 0) {
+    const limits = `${lowered.length === 1 ? "limit" : "limits"} ${lowered.join(", ")}`;
+    return ["found", `by random runs that lower the handlers' ${limits}. A real run takes longer`];
+  }
   const where = trace?.room?.isWide ? " beyond the declared sizes" : bounds;
   const how = foundByRandomRuns ? `by random runs${where}` : foundWith && SEARCH_NAMES[foundWith];
   return ["found", how && `${how}. The trace is a real run, but may not be the shortest`];

@@ -30,6 +30,10 @@ export const MAX_ROWS = 1_150;
 export const MAX_USUAL_KEYS = 300;
 /** The keys that a burst leaves for the steps after it. */
 export const SPARE_KEYS = 30;
+/** Every burst adds this many rows. It is above the usual batches of 100 and 128. */
+export const MIN_BURST = 130;
+/** A burst can pass any number up to this one. */
+export const MAX_CODE_NUMBER = 1_100;
 const MIN_COUNTER_KEY = 40;
 const MIN_OPAQUE_VALUES = 8;
 /** A counter that is an argument takes all values up to this one, or up to its bound. */

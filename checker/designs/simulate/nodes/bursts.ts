@@ -17,8 +17,10 @@ import type { Model, ModelAction } from "../../../core/model/definition/model.ts
 import {
   isEndless,
   listNestedTypes,
+  MAX_CODE_NUMBER,
   MAX_ROWS,
   MAX_USUAL_KEYS,
+  MIN_BURST,
   SPARE_KEYS,
 } from "../../../core/model/definition/wide-types.ts";
 import { findWrittenSystem } from "../../../core/model/definition/written-system.ts";
@@ -35,8 +37,6 @@ import { Settler } from "./settle.ts";
 
 /** The seed is fixed, so that a check has the same result every time. */
 const SEED = 1;
-/** It is above the usual batches of 100 and 128. */
-const MIN_BURST = 130;
 /** Tables inside tables have at most this many places together. */
 const MAX_NESTED_KEYS = 30_000;
 /** The climbs take a counter this far, so it gets a burst only if the handlers mention a higher number. */
@@ -55,7 +55,7 @@ const SHORTENING_BUDGET = 1_000_000;
 export interface BurstFindings {
   readonly failing?: [CounterRun, RunFailure];
   /** A goal that is never met after a burst. */
-  readonly missedGoal?: { readonly name: string; readonly cause: string };
+  readonly missedGoal?: { readonly name: string; readonly cause: string } | undefined;
 }
 
 /** The step that a burst repeats. */
@@ -68,8 +68,6 @@ interface Driver {
 }
 
 export class Bursts {
-  /** A size that the handlers care about, but that is too large for a burst. */
-  readonly unreachedSize: number | undefined;
   readonly #declared: AnySpec;
   readonly #system: SystemDefinition;
   readonly #buildWideModel: (keys: number) => Model;
@@ -92,10 +90,7 @@ export class Bursts {
     this.#buildWideModel = buildWideModel;
     this.#verified = verified;
     // Any number in the handlers may be the size of a batch.
-    const { numbers, sizeLimits } = readHandlerCode(this.#system);
-    const isInReach = (number: number) => number + 2 + SPARE_KEYS <= MAX_ROWS;
-    this.#codeNumbers = numbers.filter(isInReach);
-    this.unreachedSize = sizeLimits.find((limit) => !isInReach(limit));
+    this.#codeNumbers = readHandlerCode(this.#system).numbers.filter((n) => n <= MAX_CODE_NUMBER);
     this.#fields = this.#listFields(this.#system);
   }
 

@@ -12,6 +12,7 @@ import type { AnySpec } from "../../../../specs/language/spec.ts";
 import { findSystem } from "../../../../specs/language/system/definition.ts";
 import { findSystemStep, type HandlerStep } from "../../../../specs/language/system/steps.ts";
 import type { Model, ModelAction } from "../../../core/model/definition/model.ts";
+import { MIN_BURST } from "../../../core/model/definition/wide-types.ts";
 import { findWrittenSystem } from "../../../core/model/definition/written-system.ts";
 import { createRandom } from "../../../core/platform/random.ts";
 import type { RaisedCounters } from "../../../core/result.ts";
@@ -24,7 +25,7 @@ import { Settler } from "./settle.ts";
 
 const SEED = 1;
 /** The exhaustive search usually covers a limit of two tries. */
-const [MIN_TRIES, MAX_TRIES] = [3, 130];
+const MIN_TRIES = 3;
 /** An outage has one key in each table, but the network must hold what cannot be lost. */
 const KEYS = 32;
 /** An outage ends once no counter has risen for this many rounds. Each step of a protocol may take one. */
@@ -64,9 +65,11 @@ export class Outages {
     return { runs: this.#runs, highest: this.#highest };
   }
 
-  *search(): Generator<void, BurstFindings> {
+  /** It outlasts the small numbers in the handlers, and all `loweredLimits`. */
+  *search(loweredLimits: readonly number[] = []): Generator<void, BurstFindings> {
     const system = findWrittenSystem(this.#declared)!;
-    const limits = readHandlerCode(system).numbers.filter((n) => n >= MIN_TRIES && n <= MAX_TRIES);
+    const { numbers } = readHandlerCode(system);
+    const limits = [...numbers.filter((n) => n >= MIN_TRIES && n <= MIN_BURST), ...loweredLimits];
     if (limits.length === 0 || listGrowingFields(system).length === 0) return {};
     const rounds = Math.ceil(Math.max(...limits)) + MAX_IDLE_ROUNDS;
     const model = this.#buildWideModel(KEYS);

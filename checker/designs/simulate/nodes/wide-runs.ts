@@ -1,6 +1,7 @@
 // Random runs of a system with wide types (model/definition/wide-system.ts). Each counter, list, set and map gets climbs that
 // make it grow (../counters/climb.ts), many short runs try large arguments, bursts fill the lists and tables (bursts.ts),
-// and outages make the nodes retry (outages.ts). Real nodes repeat the runs.
+// and outages make the nodes retry (outages.ts). Real nodes repeat the runs. If the handlers have limits that are too high
+// for that, all runs are taken again with lower ones (loader/limits/lower-limits.ts).
 import type { AnySpec } from "../../../../specs/language/spec.ts";
 import { findSystem } from "../../../../specs/language/system/definition.ts";
 import { isOpaque } from "../../../../specs/language/system/opaque.ts";
@@ -10,7 +11,9 @@ import type { Model } from "../../../core/model/definition/model.ts";
 import { findWrittenSystem } from "../../../core/model/definition/written-system.ts";
 import { listLeaves } from "../../../core/model/state/leaves.ts";
 import { listAllNumbers } from "../../../core/model/state/size-fields.ts";
-import type { RaisedCounters } from "../../../core/result.ts";
+import { getRoomForKeys, WIDE_ROOM } from "../../../core/model/definition/network-room.ts";
+import { lowerLimits } from "../../../core/loader/limits/lower-limits.ts";
+import type { NetworkRoom, RaisedCounters } from "../../../core/result.ts";
 import type { Untyped } from "../../../core/runner/schema/schema.ts";
 import type { RunStep } from "../../../core/trace/reconstruct-run.ts";
 import { type ClimbPlan, Climbs } from "../counters/climb.ts";
@@ -30,20 +33,42 @@ const TRIAL_POINTS = [4, 12, 2, 30];
 
 export interface WideOutcome extends BurstFindings {
   readonly summary: RaisedCounters;
-  /** A size in the handlers that no run can reach. */
-  readonly unreachedSize?: number | undefined;
 }
 
 /**
- * `buildWideModel` compiles `declared` with wide types, and with room for this many keys if they are given. A failing run is
- * one of the last model that it has built. Only the goals among the `verified` properties are followed.
+ * `buildInRoom` compiles `declared` with wide types. A failing run is one of the last model that it has built. Only the goals
+ * among the `verified` properties are followed.
  */
 export function* runWideSystem(
   declared: AnySpec,
-  buildWideModel: (keys?: number) => Model,
+  buildInRoom: (room: NetworkRoom) => Model,
   verified: readonly string[],
 ): Generator<void, WideOutcome> {
-  const [system, model] = [findWrittenSystem(declared)!, buildWideModel()];
+  const asWritten = yield* takeRuns(declared, buildInRoom, verified);
+  const lowered = hasFound(asWritten) ? undefined : lowerLimits(declared);
+  if (lowered === undefined) return asWritten;
+  const { spec, limits } = lowered;
+  const buildLowered = (room: NetworkRoom) => buildInRoom({ ...room, limits });
+  const outcome = yield* takeRuns(spec, buildLowered, verified, Object.values(limits));
+  const changes = Object.entries(limits).map(([was, is]) => `${was} lowered to ${is}`);
+  const missedGoal = outcome.missedGoal && {
+    ...outcome.missedGoal,
+    cause: `with the handlers' limit ${changes.join(" and ")}, ${outcome.missedGoal.cause}`,
+  };
+  return { ...outcome, missedGoal, summary: addRuns(asWritten.summary, outcome.summary) };
+}
+
+const hasFound = ({ failing, missedGoal }: BurstFindings): boolean =>
+  (failing ?? missedGoal) !== undefined;
+
+function* takeRuns(
+  declared: AnySpec,
+  buildInRoom: (room: NetworkRoom) => Model,
+  verified: readonly string[],
+  loweredLimits: readonly number[] = [],
+): Generator<void, WideOutcome> {
+  const buildWideModel = (keys: number) => buildInRoom(getRoomForKeys(keys));
+  const [system, model] = [findWrittenSystem(declared)!, buildInRoom(WIDE_ROOM)];
   const fields = listGrowingFields(model, declared);
   const starts: RunStep[][] = [];
   const shared: Partial<ClimbPlan> = {
@@ -70,20 +95,14 @@ export function* runWideSystem(
 
   const bursts = new Bursts(declared, buildWideModel, verified);
   const outages = new Outages(declared, buildWideModel, verified);
-  const hasFound = ({ failing, missedGoal }: BurstFindings) =>
-    (failing ?? missedGoal) !== undefined;
   let findings = yield* bursts.search();
-  if (!hasFound(findings)) findings = yield* outages.search();
+  if (!hasFound(findings)) findings = yield* outages.search(loweredLimits);
   // These come last, because what they find has no trace.
-  for (const start of hasFound(findings) ? [] : starts) {
+  for (const start of hasFound(findings) || loweredLimits.length > 0 ? [] : starts) {
     tryLargeNumbers(system, () => repeatOnRealNodes(model, system, start, Infinity));
     yield;
   }
-  return {
-    ...findings,
-    unreachedSize: bursts.unreachedSize,
-    summary: [bursts.summary, outages.summary].reduce(addRuns, summary),
-  };
+  return { ...findings, summary: [bursts.summary, outages.summary].reduce(addRuns, summary) };
 }
 
 const addRuns = (

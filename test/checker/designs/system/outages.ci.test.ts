@@ -1,4 +1,4 @@
-// The runs in which a system retries for a long time, and the sizes that no run reaches.
+// The runs in which a system retries for a long time.
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/core/model/definition/build-model.ts";
 import {
@@ -12,9 +12,7 @@ import {
   counter,
   instance,
   oneOf,
-  opaque,
   resultText,
-  setOf,
   system,
 } from "../../../../checker/index.ts";
 
@@ -140,38 +138,4 @@ test.for([
 ] as const)("a worker with givesUp=%s after 40 failed calls is %s", async ([givesUp, verdict]) => {
   const result = await check(instance(failingService, { givesUp }), options);
   expect(result.verdict, resultText(result)).toBe(verdict);
-});
-
-const MAX_SEEN = 2_000;
-
-const forgetful = ({ hasLimit }: { hasLimit: boolean }) => {
-  const Event = opaque("event", 2);
-  return system({ name: "forgetful" })
-    .node("app", {
-      durable: { seen: setOf(Event), lastMs: counter(2) },
-      requests: {
-        hook: {
-          args: { event: Event },
-          effect: hasLimit
-            ? (me, { event }) => {
-                if (me.seen.size >= MAX_SEEN) me.seen.clear();
-                me.seen.add(event);
-              }
-            : (me, { event }) => {
-                if (me.lastMs > 60_000) return;
-                me.seen.add(event);
-              },
-        },
-      },
-    })
-    .spec({
-      steps: { neverForgets: (before, after) => after.app.seen.size >= before.app.seen.size },
-    });
-};
-
-test("a pass names a size in the handlers that no run can reach, but no other large number", async () => {
-  const limited = await check(instance(forgetful, { hasLimit: true }));
-  expect(resultText(limited)).toContain("skipped  the runs with 2000 rows");
-  const unlimited = await check(instance(forgetful, { hasLimit: false }));
-  expect(resultText(unlimited)).not.toContain("skipped");
 });

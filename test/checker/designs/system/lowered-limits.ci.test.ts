@@ -1,0 +1,42 @@
+// The runs that lower a system's limits, because no run can reach them.
+import { describe, expect, test } from "vitest";
+import { type AnySpec, check, instance, replay, resultText } from "../../../../checker/index.ts";
+import type { Twin } from "./systems/growing-systems.ts";
+import * as limitedSystems from "./systems/limited-systems.ts";
+
+const systems = { ...limitedSystems };
+const options = { secondOpinion: false };
+
+const createTwin = (name: keyof typeof systems, isBroken: boolean) =>
+  instance(systems[name] as (twin: Twin) => AnySpec, { isBroken });
+
+describe.for([
+  { name: "clearedTable", property: "chargedOnce", text: "limit 2000 to 12" },
+  { name: "slidingWindow", property: "remembers", text: "limit 100000 to 12" },
+  { name: "largeBatch", property: "losesNone", text: "limit 65536 to 12" },
+  { name: "rareSnapshots", property: "addsUp", text: "limit 10000 to 12" },
+] as const)("the check of $name", ({ name, property, text }) => {
+  test("finds the bug of the broken twin, names the limit, and gives a trace that replays", async () => {
+    const broken = createTwin(name, true);
+    const result = await check(broken, options);
+    expect(result.verdict, resultText(result)).toBe("violated");
+    expect(resultText(result)).toContain(text);
+    const [trace] = result.violations;
+    expect(trace.property).toBe(property);
+    expect(replay(JSON.parse(JSON.stringify(trace)), broken)).toMatchObject({ confirmed: true });
+  });
+
+  test("verifies the correct twin without a word about its limit", async () => {
+    const result = await check(createTwin(name, false));
+    expect(result.verdict, resultText(result)).toBe("verified");
+    expect(resultText(result)).not.toMatch(/lower|skipped/);
+  });
+});
+
+test("a worker that gives up after 500 tries is no pass, unlike one that only stops counting", async () => {
+  const broken = await check(createTwin("manyRetries", true), options);
+  expect(broken.verdict, resultText(broken)).toBe("incomplete");
+  expect(broken.message).toContain("with the handlers' limit 500 lowered to 12");
+  const correct = await check(createTwin("manyRetries", false), options);
+  expect(correct.verdict, resultText(correct)).toBe("verified");
+});
