@@ -67,8 +67,6 @@ const truncate = (line: string) => (line.length > 160 ? `${line.slice(0, 156)} .
 
 /** The longest line of a short message. Most of it is the compiler's own wording. */
 const MAX_SYSTEM_ERROR_LENGTH = 250;
-/** The compiler lists the fields of a single node, with their types, before it suggests one. */
-const LONG_SYSTEM_ERROR = "Property 'holdr' does not exist";
 
 test("each type mistake in a spec gives exactly one compiler error, as in the golden file", async () => {
   const errors = await compileMistakes();
@@ -94,7 +92,7 @@ test("each type mistake in a spec gives exactly one compiler error, as in the go
   );
   expect(errors.length).toBe(sections.length);
   const longLines = errors
-    .filter(({ file, message }) => file === "systems.ts" && !message.includes(LONG_SYSTEM_ERROR))
+    .filter(({ file }) => file === "systems.ts")
     .flatMap(({ message }) => message.split("\n"))
     .filter(({ length }) => length > MAX_SYSTEM_ERROR_LENGTH);
   expect(longLines).toEqual([]);

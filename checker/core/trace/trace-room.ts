@@ -6,7 +6,9 @@ import { findFormatError } from "./validate-trace.ts";
 
 /** Gives the networks the size with which a trace was found. A malformed trace is reported elsewhere. */
 export const restoreRoom = (instance: Instance<AnySpec>, trace: Trace): Instance<AnySpec> =>
-  trace?.room === undefined || findFormatError(trace) ? instance : applyRoomAndLimits(instance, trace.room);
+  trace?.room === undefined || findFormatError(trace)
+    ? instance
+    : applyRoomAndLimits(instance, trace.room);
 
 /**
  * Like `restoreRoom`, for a run that may go on or be edited. The networks keep their size only if the

@@ -159,7 +159,9 @@ const TRACE_FIELDS: { readonly [name: string]: Validator } = {
       whenFull: (value) => value === "overflow" || value === "lose" || value === "cut",
       isWide: optional((value) => value === true),
       keys: optional((keys) => Number.isInteger(keys) && (keys as number) > 0),
-      limits: optional((all) => isObject(all) && Object.values(all).every(Number.isInteger)),
+      limits: optional(
+        (all) => isObject(all) && Object.values(all as object).every(Number.isInteger),
+      ),
     }),
   ),
 };

@@ -2,12 +2,15 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { CAPACITY_ASSUMPTION } from "../../../specs/language/system/compile/clock.ts";
 import { canLoseAnyMessage } from "../../core/model/definition/network-room.ts";
+import { isSystem } from "../../core/model/definition/systems.ts";
 import type { Result } from "../../core/result.ts";
 import { hasRoom, type Schema } from "../../core/runner/schema/schema.ts";
 import { getOverflow } from "./build-result.ts";
 
 const PILE_UP_GUIDE =
   "node_modules/quorate/docs/reference/networks.md#keep-messages-from-piling-up";
+const QUERY_ADVICE =
+  "If a property reads s.network, write it with some or every, as in s.network.every((m) => …), and not with a loop or a sum";
 
 /** The counts stay those of the limited search, and the merged states say what holds beyond its size. */
 export const addProofForAnySize = (limited: Result, { merged, assumptions }: Result): Result => {
@@ -58,10 +61,16 @@ export const leaveLargerSizesOpen = (
   const found = getOverflow(limited)
     ? `${getOverflow(limited)!.network} outgrows every size that was tried`
     : `no violation was found, but nothing is proved for more than ${size} messages in flight`;
+  const cause = `${found}${describeObstacle(last)}`;
+  // The author of a system cannot bound its network.
+  if (isSystem(searched)) {
+    const mayBeQuery = last.merged !== undefined && !last.merged.coversAnyCapacity;
+    return { ...open, message: mayBeQuery ? `${cause}. ${QUERY_ADVICE}` : cause };
+  }
   const advice = getOverflow(limited) ? "" : adviseOnBound(searched, size);
   return {
     ...open,
-    message: `${found}${describeObstacle(last)}. ${advice}To keep retries from piling up, see ${PILE_UP_GUIDE}`,
+    message: `${cause}. ${advice}To keep retries from piling up, see ${PILE_UP_GUIDE}`,
   };
 };
 

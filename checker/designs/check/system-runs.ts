@@ -1,9 +1,9 @@
 // The last search of a system. The exhaustive one stops at the bounds of its counters and lists, and tries two or three opaque
 // values, but running nodes have no such limits. Random runs go on from there, and real nodes take the same steps.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { applyRoomAndLimits } from "../../core/loader/limits/lower-limits.ts";
 import { buildModel } from "../../core/model/definition/build-model.ts";
 import type { Model } from "../../core/model/definition/model.ts";
-import { applyRoomAndLimits } from "../../core/loader/limits/lower-limits.ts";
 import { removeRoom } from "../../core/model/definition/network-room.ts";
 import { isSystem } from "../../core/model/definition/systems.ts";
 import { canWiden } from "../../core/model/definition/wide-system.ts";

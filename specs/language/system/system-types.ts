@@ -313,13 +313,18 @@ export interface Faults<KindName> {
 
 /**
  * A function of the state. That is a type parameter only so that errors call it `State`, and do not print all its fields.
+ * With `Pick`, they also call a node `State["server"]`.
  *
  * `eventually((s) => …)` takes its `State` from here, so `S` must not change afterwards. But the compiler reads a spread before it
  * has seen `history`. `Section` is still `never` then, and such a property gets the plain type.
  */
 type Property<S, Result, Section> = [Section] extends [never] ? (s: S) => Result : NamedProperty<S, Result>;
-type NamedProperty<S, Result> = <State extends S>(s: State) => Result;
-type StepProperty<S, A> = <State extends S>(before: State, after: State, step: Step<A>) => boolean;
+type NamedProperty<S, Result> = <State extends S>(s: Pick<State, keyof S>) => Result;
+type StepProperty<S, A> = <State extends S>(
+  before: Pick<State, keyof S>,
+  after: Pick<State, keyof S>,
+  step: Step<A>,
+) => boolean;
 
 /** What only the checker sees: the faults, and the properties. */
 export interface Claims<

@@ -90,7 +90,10 @@ export const chooseLowerValues = (limits: readonly number[]): Map<number, number
   for (const limit of large) {
     const distance = limit - written;
     const scaled = Math.floor(lowered * Math.min(maxRatio, Math.ceil(limit / written)));
-    lowered = Math.min(limit, distance <= base ? lowered + distance : Math.max(scaled, lowered + 1));
+    lowered = Math.min(
+      limit,
+      distance <= base ? lowered + distance : Math.max(scaled, lowered + 1),
+    );
     written = limit;
     values.set(limit, lowered);
   }
@@ -134,7 +137,8 @@ class Lowering {
       call.helper === "forEach"
         ? [property.domain, (value: unknown) => this.lowerProperty(property.promised(value))]
         : call.functions.map((part) => this.lowerProperty(part));
-    const copy = call.helper === "when" ? parts[0] : (propertyHelpers as Untyped)[call.helper](...parts);
+    const copy =
+      call.helper === "when" ? parts[0] : (propertyHelpers as Untyped)[call.helper](...parts);
     return property.when === undefined ? copy : propertyHelpers.when(property.when, copy);
   }
 

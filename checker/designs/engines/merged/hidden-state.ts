@@ -5,7 +5,7 @@
 //     (s) => !s.network.some((m) => m.type === "Ping") && s.up
 //
 // asks, it is run once with each possible answer. It *may hold* if any run returns true: here, exactly
-// when `s.up`. A question with too many answers, such as `filter`, leaves the result unknown.
+// when `s.up`. A question with too many answers, such as a loop over the network, leaves the result unknown.
 //
 // The callback itself never runs, because there is no message to give it. The runs also stop at the
 // first one that returns true. So skipped-code.ts looks for errors in that code later. If the callback may
@@ -26,6 +26,7 @@ import {
 import { buildValue } from "../../../core/runner/state/build-state.ts";
 import { requireBooleanResult } from "../compiled/memo/memoized-predicates.ts";
 import { isSimplePredicate } from "../compiled/state/accessors/isolated-predicates.ts";
+import { findHighestComparedCount } from "./compared-counts.ts";
 import type { Message } from "./network-edits.ts";
 import { findUnsafeCode } from "./purity.ts";
 
@@ -108,6 +109,18 @@ const countCapacity = (schema: NetworkSchema): number => {
   return discipline === "ordered" ? atMost * listChannels(schema).length : atMost;
 };
 
+const getComparedCounts = memoizeByObject((_: readonly SpecCode[]) => new Map<string, number>());
+
+/** Whether the code compares counts only with numbers up to this network's capacity, so that all higher counts are alike. */
+const isCapacityEnough = (
+  code: readonly SpecCode[],
+  { name, schema }: NetworkVariable,
+): boolean => {
+  const highest = getComparedCounts(code);
+  if (!highest.has(name)) highest.set(name, findHighestComparedCount(code, name));
+  return highest.get(name)! <= countCapacity(schema);
+};
+
 /** What a predicate has asked about the networks, in any call so far. */
 export interface NetworkReads {
   hasRead: boolean;
@@ -131,6 +144,7 @@ class Answers {
   readonly #code: readonly SpecCode[];
   #asked = 0;
   isUnknown = false;
+  /** Whether it has given a count, and a higher one than all that it tries could change the result. */
   hasCounted = false;
 
   constructor(
@@ -164,26 +178,50 @@ class Answers {
   }
 
   /** A step that a bound cuts off may overfill the network, so one more answer is possible. */
-  #chooseCount({ schema }: NetworkVariable): number {
-    this.hasCounted = true;
-    return this.#choose(countCapacity(schema) + 2);
+  #chooseCount(network: NetworkVariable): number {
+    this.hasCounted ||= !isCapacityEnough(this.#code, network);
+    return this.#choose(countCapacity(network.schema) + 2);
+  }
+
+  /** Stands in for the array that `where` or `filter` returns. It has any number of copies of these messages, or none. */
+  #select(network: NetworkVariable, messages: readonly unknown[]): object {
+    if (messages.length === 0) return [];
+    const getMember = (member: string | symbol): unknown => {
+      if (member === "length" && isCapacityEnough(this.#code, network))
+        return this.#chooseCount(network);
+      if (member !== "some" && member !== "every" && member !== "filter") return this.giveUp();
+      return (callback: SpecCode) => {
+        // A second parameter would get the place of the message, which is not known.
+        if (callback?.length !== 1 || !canSkip(callback, this.#code)) this.giveUp();
+        const matching = messages.filter((message) => callback(message));
+        if (member === "filter") return this.#select(network, matching);
+        const ifEmpty = member === "every";
+        return matching.length === (ifEmpty ? messages.length : 0)
+          ? ifEmpty
+          : this.#choose(2) === 1;
+      };
+    };
+    return createStandIn(getMember, this.giveUp);
   }
 
   getMember(network: NetworkVariable, member: string | symbol): unknown {
     const empty = getEmptyNetwork(network);
     const possible = this.#possible?.filter((message) => message.network === network);
     if (possible?.length === 0 && member === "size") return 0;
-    const createMethod = (answer: () => unknown) => (argument: unknown) => {
-      const ifEmpty = empty[member](argument);
-      const isCallback = typeof argument === "function";
-      if (isCallback && !canSkip(argument as SpecCode, this.#code)) this.giveUp();
-      // If no possible message alone changes the answer, then no mixture of them does. All are tried,
-      // because the callback may throw on any of them.
-      const isIgnored = (message: Message) => equal(holdAlone(message)[member](argument), ifEmpty);
-      if (possible?.map(isIgnored).every(Boolean)) return ifEmpty;
-      this.#reads.hasSkippedCode ||= isCallback;
-      return answer();
-    };
+    const createMethod =
+      (answer: (answering?: readonly Message[]) => unknown) => (argument: unknown) => {
+        const ifEmpty = empty[member](argument);
+        const isCallback = typeof argument === "function";
+        if (isCallback && !canSkip(argument as SpecCode, this.#code)) this.giveUp();
+        // If no possible message alone changes the answer, then no mixture of them does. All are tried,
+        // because the callback may throw on any of them.
+        const isIgnored = (message: Message) =>
+          equal(holdAlone(message)[member](argument), ifEmpty);
+        const answering = possible?.filter((message) => !isIgnored(message));
+        if (answering?.length === 0) return ifEmpty;
+        this.#reads.hasSkippedCode ||= isCallback;
+        return answer(answering);
+      };
     switch (member) {
       case "size":
         return this.#chooseCount(network);
@@ -195,7 +233,15 @@ class Answers {
       case "has":
         return createMethod(() => this.#choose(2) === 1);
       case "where":
-        return createMethod(this.giveUp);
+      case "filter":
+        return createMethod((selected) =>
+          selected
+            ? this.#select(
+                network,
+                selected.flatMap((one) => [...holdAlone(one)]),
+              )
+            : this.giveUp(),
+        );
       default:
         // A misspelled member is an error, which reading the real one throws.
         void empty[member];

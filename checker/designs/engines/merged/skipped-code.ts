@@ -2,7 +2,7 @@
 //
 // The proofs hold whatever that code returns, but the exact search would report an error in it. So once
 // the graph is complete, each callback is run in each merged state, on every message that any step sends.
-// Some code stays out of reach: what follows a `where` or a loop over the network, and the queries of
+// Some code stays out of reach: what follows a loop over the network or over some of its messages, and the queries of
 // step properties, of `allow` and of goals.
 import type { Arguments, Model } from "../../../core/model/definition/model.ts";
 import { requireBooleanResult } from "../compiled/memo/memoized-predicates.ts";
