@@ -16,17 +16,24 @@ const { length, letter, concurrency } = {
 
 const node = await start(raft(keyValue), { data, timeoutMs: 300_000 });
 
+/** Returns for each put whether the store had room for it. */
 const putBatch = (first: number) =>
   Promise.all(
     Array.from({ length: concurrency }, (_, i) => {
       const value = `${kind === "mixed" && i === 0 ? "€" : ""}`.padEnd(length, letter);
-      return node.put({ key: `k${first + i}`, value });
+      return node.put({ key: `k${first + i}`, value }).then(
+        () => true,
+        (error) => {
+          assert.match(error.refusal ?? error.stack, /^the store is full/);
+          return false;
+        },
+      );
     }),
   );
 
 let count = 0;
 if (phase === "fill") {
-  while ((await putBatch(count)).every(({ type }) => type === "value")) count += concurrency;
+  while ((await putBatch(count)).every(Boolean)) count += concurrency;
   const surplus = Array.from({ length: 2 * concurrency }, (_, i) => `k${count - concurrency + i}`);
   if (count > 0) await node.run({ calls: [["DEL", ...surplus]] });
   count -= concurrency;

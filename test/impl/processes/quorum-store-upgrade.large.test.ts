@@ -40,8 +40,7 @@ test("every cas is right during an upgrade from the previous release and back", 
   // A copy that lost its lineage on the way would pass for a plain write.
   await stores.b.cas({ key: "relayed", expected: null, value: "", w: 3 });
   await restart("a", startReleased);
-  // In the previous release, `node.state` is the protocol's own state.
-  const { copies } = stores.a.node.state as unknown as StartedStore["node"]["state"]["state"];
+  const { copies } = stores.a.node.state.state;
   expect(getStored(copies, "relayed")?.copy.lineage).toBeDefined();
   await runStage(() => restart("a", startStore));
   await runStage(() => restart("c", startStore));

@@ -35,6 +35,8 @@ export class Universe {
   #tables: Tables = new Map();
   /** Changes with the state and with any variable, and so tells whether a cached value is stale. */
   #version = 0;
+  /** Counts the calls of `evaluate`, each of which may bring another state. */
+  #evaluations = 0;
 
   constructor(readonly size: Size) {}
 
@@ -68,6 +70,7 @@ export class Universe {
     this.#tables = tables;
     for (let i = 0; i < vars.length; i++) this.#getSlot(vars[i]).value = row[i];
     this.#version++;
+    this.#evaluations++;
     return this.#compile(term)();
   }
 
@@ -155,7 +158,7 @@ export class Universe {
     };
   }
 
-  #compileBinder({ op, args, vars }: Term): Evaluator {
+  #compileBinder({ op, args, vars, free }: Term): Evaluator {
     const [condition, getValue] = [args[0], args[1] ?? vars[0]].map((t) => this.#compile(t));
     const rows = this.listRows(vars);
     const slots = vars.map((v) => this.#getSlot(v));
@@ -185,10 +188,20 @@ export class Universe {
       }
       return result ?? 0;
     };
+    // Each step of a loop may quantify over the result of the step before it. Without this cache, the
+    // innermost binder would run again for every row of every binder around it.
+    const results = new Map<string, Scalar | undefined>();
+    const freeSlots = free.map((v) => this.#getSlot(v));
+    let evaluation = -1;
     return () => {
+      if (evaluation !== this.#evaluations) results.clear();
+      evaluation = this.#evaluations;
+      const key = freeSlots.map(({ value }) => value).join();
+      if (results.has(key)) return results.get(key);
       const outer = slots.map(({ value }) => value);
       const result = op === "exists" ? search() : aggregate();
       assign(outer);
+      results.set(key, result);
       return result;
     };
   }

@@ -15,7 +15,10 @@ const createInstance = (body: string) =>
     3,
   );
 
-test.for(listSeeds(isLarge ? seedCount(20) : 1))(
+/** One of its effects nests so many quantifiers that they can be evaluated only with a cache. */
+const DEEP_SEED = 416_571;
+
+test.for([...listSeeds(isLarge ? seedCount(20) : 1), DEEP_SEED])(
   "with seed %i, the formulas of generated effects give the reference engine's steps",
   (seed) => {
     const below = seededRandom(seed);
