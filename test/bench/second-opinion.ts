@@ -8,7 +8,7 @@ import { formatTable } from "./table.ts";
 const TARGETS = [
   "lessons/redlock/fixed-larger",
   "consensus/paxos/3-2-2-live",
-  "consensus/raft/raft/refined",
+  "consensus/raft/refined",
   "consensus/zab/refined",
   "commit/two-phase-commit/6",
 ];

@@ -222,8 +222,11 @@ const administration: Record<string, Operation> = {
   transferLeadership: {
     weight: 3,
     when: canAdminister,
-    run: (model, choose) =>
-      chooseNode(model, choose)["transfer-leadership"]({ to: choose(model.healthy) }),
+    run: (model, choose) => {
+      const [node, to] = [chooseNode(model, choose), choose(model.healthy)];
+      const transfer = node["transfer-leadership"]({ to });
+      return model.learners.includes(to) ? awaitRefusal(transfer) : transfer;
+    },
   },
   upgrade: {
     weight: 3,

@@ -67,8 +67,8 @@ test("a pass says that the callback of a step property ran only in sampled state
   expect(formatVerbose(result)).toContain("errors in rare states of the properties and bounds");
 });
 
-test("a pass names a guard whose code after where ran only in sampled states", async () => {
-  const guard = (s: Untyped) => s.network.where({ type: "Request" }).length > 0;
+test("a pass names a guard whose loop over the messages ran only in sampled states", async () => {
+  const guard = (s: Untyped) => [...s.network.where({ type: "Request" })].length > 0;
   const parts = () => ({ actions: { look: { guard, effect: () => {} } } });
   const result = await check(buildRequests({ parts }), MERGED);
   expect(result.verdict).toBe("verified");
