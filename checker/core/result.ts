@@ -446,6 +446,8 @@ export interface NetworkRoom {
   readonly isWide?: true;
   /** With `isWide`, how many keys its tables have, if the runs have filled them. */
   readonly keys?: number;
+  /** With `isWide`, the large numbers of its handlers that requests also pass as arguments. */
+  readonly amounts?: readonly number[];
   /** With `isWide`, the limits of its handlers that were lowered, such as `{ 100000: 12 }`. */
   readonly limits?: { readonly [written: number]: number };
 }

@@ -159,6 +159,7 @@ const TRACE_FIELDS: { readonly [name: string]: Validator } = {
       whenFull: (value) => value === "overflow" || value === "lose" || value === "cut",
       isWide: optional((value) => value === true),
       keys: optional((keys) => Number.isInteger(keys) && (keys as number) > 0),
+      amounts: optional((all) => Array.isArray(all) && all.every(Number.isSafeInteger)),
       limits: optional(
         (all) => isObject(all) && Object.values(all as object).every(Number.isInteger),
       ),

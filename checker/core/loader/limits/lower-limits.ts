@@ -24,6 +24,7 @@ import {
   isEndless,
   listNestedTypes,
   MAX_CODE_NUMBER,
+  MAX_CONSTANT,
   MIN_BURST,
 } from "../../model/definition/wide-types.ts";
 import { findWrittenSystem, replaceKinds } from "../../model/definition/written-system.ts";
@@ -35,8 +36,6 @@ import { getParsedText, type Node, replaceChildren } from "../syntax/nodes.ts";
 import { type Constant, type FunctionCode, listWithHelpers, readCode } from "./constants.ts";
 import { LimitFinder, readsClock } from "./find-limits.ts";
 
-/** A number above this one only guards against an overflow, and no node lives to reach it. */
-const MAX_LIMIT = 2 ** 32;
 /** A lowered limit is at most this many times the one below it. */
 const MAX_RATIO = 4;
 /** Below the lowest limit, there is room for what a few nodes have in flight. */
@@ -114,7 +113,7 @@ class Lowering {
     const limits = this.#handlers
       .flatMap((fn) => readCode(fn) ?? [])
       .flatMap((code) => code.constants.filter((constant) => finder.isLimit(constant, code)))
-      .filter(({ value }) => Number.isInteger(value) && value <= MAX_LIMIT);
+      .filter(({ value }) => Number.isInteger(value) && value <= MAX_CONSTANT);
     this.values = chooseLowerValues(limits.map(({ value }) => value));
     this.#labels = new Set(limits.map(({ label }) => label));
   }

@@ -7,8 +7,9 @@ import { listNumberFields } from "../state/numbers.ts";
 /** A type lists its values, so it cannot be much wider. */
 const MAX_LIMIT = 20_000;
 const MAX_LIMITS = 4;
+export const MAX_USUAL_ARGUMENT = 10_001;
 /** A limit may stand in a constant or a helper, where it is not found. */
-const ALWAYS_TRIED = [12, 101, 1_001, 10_001];
+const ALWAYS_TRIED = [12, 101, 1_001, MAX_USUAL_ARGUMENT];
 const MIN_LIMIT = 5;
 
 /** Returns no number if no request takes a counter. */

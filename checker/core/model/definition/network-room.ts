@@ -73,7 +73,7 @@ export const listNetworksWithRoom = ({ spec }: AnyInstance): NetworkSchema[] =>
  */
 export const applyRoom = (declared: AnyInstance, room: NetworkRoom | undefined): AnyInstance => {
   if (room === undefined || declared?.kind !== "instance" || getRoom(declared)) return declared;
-  const instance = room.isWide ? widenInstance(declared, room.keys) : declared;
+  const instance = room.isWide ? widenInstance(declared, room) : declared;
   const roomBounds: WithinBound[] = [];
   const resizeVariable = (type: Schema, name: string): Schema => {
     // A "sent" network keeps every message that was ever sent, so it is only ever enlarged.

@@ -19,6 +19,7 @@ import type {
   SystemDefinition,
 } from "../../../../specs/language/system/definition.ts";
 import { findRecompiler } from "../../../../specs/language/system/recompile.ts";
+import type { NetworkRoom } from "../../result.ts";
 import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import { listWideValuesIn } from "./wide-listings.ts";
@@ -35,23 +36,28 @@ export const canWiden = ({ spec, options }: Instance<AnySpec>): boolean =>
   options.init === undefined && findWrittenSystem(spec) !== undefined;
 
 /** Returns the instance itself if it cannot be widened. */
-export const widenInstance = (instance: Instance<AnySpec>, keys = 0): Instance<AnySpec> => {
+export const widenInstance = (
+  instance: Instance<AnySpec>,
+  { keys = 0, amounts }: NetworkRoom,
+): Instance<AnySpec> => {
   if (!canWiden(instance)) return instance;
   const { within, allow, faultsWithin } = instance.options;
   const options = { within, allow, faultsWithin, deadlockAllowed: "a random run ends anywhere" };
   const specs = getWideSpecs(instance.spec);
-  if (!specs.has(keys)) specs.set(keys, widenSpec(instance.spec, Math.min(keys, MAX_ROWS)));
-  return { ...instance, spec: specs.get(keys), options } as Instance<AnySpec>;
+  const sizes = `${keys} ${amounts}`;
+  if (!specs.has(sizes))
+    specs.set(sizes, widenSpec(instance.spec, Math.min(keys, MAX_ROWS), amounts));
+  return { ...instance, spec: specs.get(sizes), options } as Instance<AnySpec>;
 };
 
 /** Returns the declared spec's `liveness`, for the states of this wide one. The goal of an `until` has `isReply`. */
 export const getWideGoals = (wide: AnySpec): Named => (wide as Untyped)[WIDE_GOALS];
 
-const getWideSpecs = memoizeByObject((_: AnySpec) => new Map<number, AnySpec>());
+const getWideSpecs = memoizeByObject((_: AnySpec) => new Map<string, AnySpec>());
 
-const widenSpec = (spec: AnySpec, keys: number): AnySpec => {
+const widenSpec = (spec: AnySpec, keys: number, amounts: NetworkRoom["amounts"]): AnySpec => {
   const system = findWrittenSystem(spec)!;
-  const types = new WideTypes(system, keys);
+  const types = new WideTypes(system, keys, amounts);
   const followsCalls =
     keys <= MAX_USUAL_KEYS || ("waiting" in spec.state && "history" in spec.state);
   const definition = widenDefinition(system, types, followsCalls);

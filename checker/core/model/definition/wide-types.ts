@@ -17,7 +17,11 @@ import {
   type SystemDefinition,
 } from "../../../../specs/language/system/definition.ts";
 import { isOpaque } from "../../../../specs/language/system/opaque.ts";
-import { createDomain, listAllValues } from "../../../../specs/language/types/domain.ts";
+import {
+  createDomain,
+  listAllValues,
+  SPARE_VALUES,
+} from "../../../../specs/language/types/domain.ts";
 import { isDeclaredPartial } from "../../../../specs/language/types/map-type.ts";
 import { countValues, listChildSchemas, type Untyped } from "../../runner/schema/schema.ts";
 import { findTypeMismatch } from "../../runner/schema/type-check.ts";
@@ -34,7 +38,11 @@ export const SPARE_KEYS = 30;
 export const MIN_BURST = 130;
 /** A burst can pass any number up to this one. */
 export const MAX_CODE_NUMBER = 1_100;
+/** A constant above this one only guards against an overflow, and no node lives to reach it. */
+export const MAX_CONSTANT = 2 ** 32;
 const MIN_COUNTER_KEY = 40;
+/** A counter holds this many times the largest amount. */
+const ROOM_FOR_SUMS = 1_000;
 const MIN_OPAQUE_VALUES = 8;
 /** A counter that is an argument takes all values up to this one, or up to its bound. */
 const MAX_SMALL_ARGUMENT = 5;
@@ -83,17 +91,22 @@ export class WideTypes {
   readonly #counter: Untyped;
   readonly #keyCounter: Untyped;
 
-  /** `keys` is the number of rows that a table or a set must have room for. */
-  constructor(system: SystemDefinition, keys = 0) {
+  /** `keys` is the number of rows that a table or a set must have room for. `amounts` are further arguments. */
+  constructor(system: SystemDefinition, keys = 0, amounts: readonly number[] = []) {
     this.#keys = keys;
     this.#keyTypes = listKeyTypes(system);
     const large = listLargeArguments(system);
     const hasNumberedRows = !this.#keyTypes.every(isOpaque);
-    this.#largeArguments = keys === 0 ? large : listNumbersBelow(hasNumberedRows ? keys : 0);
+    this.#largeArguments =
+      keys === 0 ? [...large, ...amounts] : listNumbersBelow(hasNumberedRows ? keys : 0);
     // An error must not name a bound that the author has not written.
     this.#counter = Object.assign(counter(3 * Math.max(MAX_ROWS, ...large)), {
       title: "the whole numbers from 0",
     });
+    // Billions of values cannot be listed, and plain states need only the ends of a range.
+    const greatest = ROOM_FOR_SUMS * Math.max(0, ...amounts);
+    if (greatest > this.#counter.greatest)
+      Object.assign(this.#counter, { greatest, bound: greatest - SPARE_VALUES, size: Infinity });
     this.#keyCounter = counter(Math.max(MIN_COUNTER_KEY, keys));
   }
 

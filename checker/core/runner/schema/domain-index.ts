@@ -100,7 +100,11 @@ const indexInList = (schema: ScalarSchema, value: unknown): number => {
 export const getDomainValue = (schema: ScalarSchema, index: number): unknown => {
   if (areCountersRaised() && index >= countValues(schema))
     return getRaisedNumbering(schema).valueAt(index - countValues(schema));
-  return isListedLazily(schema) ? getLazyNumbering(schema).valueAt(index) : schema.values[index];
+  if (isListedLazily(schema)) return getLazyNumbering(schema).valueAt(index);
+  // A counter of a wide system lists only its first values.
+  const isUnlisted =
+    schema.kind === "range" && index >= schema.values.length && index < countValues(schema);
+  return isUnlisted ? index : schema.values[index];
 };
 
 const NO_VALUES: Numbering = { size: 0, indexOf: () => -1, valueAt: () => undefined };

@@ -1,4 +1,6 @@
 // Draws the arguments that a step of a wide system tries. A request may have thousands of choices there.
+
+import { MAX_USUAL_ARGUMENT } from "../../../core/model/definition/large-arguments.ts";
 import type { Arguments } from "../../../core/model/definition/model.ts";
 import type { Random } from "../../../core/platform/random.ts";
 import { memoizeByObject } from "../../../core/runner/schema/memoize.ts";
@@ -19,8 +21,8 @@ export const selectSmallChoices = (choices: Choices, random: Random, run: number
 
 export const selectLargeChoices = (choices: Choices, random: Random): Choices => {
   if (isDelivery(choices)) return draw(choices, random);
-  const { few, large } = groupBySize(choices);
-  const groups = [large, large, few].filter((group) => group.length > 0);
+  const { few, large, amounts } = groupBySize(choices);
+  const groups = [large, large, few, amounts, amounts].filter((group) => group.length > 0);
   return draw(groups[random.below(groups.length)] ?? choices, random);
 };
 
@@ -35,6 +37,7 @@ const groupBySize = memoizeByObject((choices: Choices) => {
     few: choices.filter((_, i) => highest[i] < FEW_VALUES),
     small: small.length > 0 ? small : choices,
     large: choices.filter((_, i) => highest[i] > MAX_SMALL_NUMBER),
+    amounts: choices.filter((_, i) => highest[i] > MAX_USUAL_ARGUMENT),
   };
 });
 

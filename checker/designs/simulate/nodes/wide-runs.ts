@@ -19,6 +19,7 @@ import type { RunStep } from "../../../core/trace/reconstruct-run.ts";
 import { type ClimbPlan, Climbs } from "../counters/climb.ts";
 import { shortenRun } from "../counters/shorten-run.ts";
 import { type BurstFindings, Bursts } from "./bursts.ts";
+import { listLargeAmounts } from "./large-amounts.ts";
 import { tryLargeNumbers } from "./large-numbers.ts";
 import { Outages } from "./outages.ts";
 import { repeatOnRealNodes } from "./real-nodes.ts";
@@ -68,7 +69,9 @@ function* takeRuns(
   loweredLimits: readonly number[] = [],
 ): Generator<void, WideOutcome> {
   const buildWideModel = (keys: number) => buildInRoom(getRoomForKeys(keys));
-  const [system, model] = [findWrittenSystem(declared)!, buildInRoom(WIDE_ROOM)];
+  const system = findWrittenSystem(declared)!;
+  const amounts = listLargeAmounts(system);
+  const model = buildInRoom({ ...WIDE_ROOM, ...(amounts.length > 0 && { amounts }) });
   const fields = listGrowingFields(model, declared);
   const starts: RunStep[][] = [];
   const shared: Partial<ClimbPlan> = {

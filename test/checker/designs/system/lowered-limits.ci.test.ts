@@ -1,4 +1,4 @@
-// The runs that lower a system's limits, because no run can reach them.
+// The runs that lower a system's limits, or pass its large amounts, because no other run reaches them.
 import { describe, expect, test } from "vitest";
 import { type AnySpec, check, instance, replay, resultText } from "../../../../checker/index.ts";
 import type { Twin } from "./systems/growing-systems.ts";
@@ -15,6 +15,7 @@ describe.for([
   { name: "slidingWindow", property: "remembers", text: "limit 100000 to 12" },
   { name: "largeBatch", property: "losesNone", text: "limit 65536 to 12" },
   { name: "rareSnapshots", property: "addsUp", text: "limit 10000 to 12" },
+  { name: "heldPayments", property: "addsUp", text: "cents=100000001" },
 ] as const)("the check of $name", ({ name, property, text }) => {
   test("finds the bug of the broken twin, names the limit, and gives a trace that replays", async () => {
     const broken = createTwin(name, true);

@@ -5,7 +5,9 @@ import {
   implies,
   listOf,
   opaque,
+  optional,
   partialMapOf,
+  record,
   setOf,
   system,
 } from "../../../../../checker/index.ts";
@@ -153,3 +155,51 @@ export const rareSnapshots = ({ isBroken }: Twin) =>
       },
     })
     .spec({ invariants: { addsUp: (s) => s.log.applied === s.log.inSnapshot + s.log.inTail } });
+
+const REVIEW_CENTS = 100_000_000;
+
+/** A large payment is held for review, and the broken twin forgets the one that it held before. */
+export const heldPayments = ({ isBroken }: Twin) => {
+  const [Cents, Account] = [counter(2), opaque("account", 1)];
+  return system({
+    name: "held-payments",
+    messages: { Pay: { from: "shop", to: "bank", cents: Cents } },
+  })
+    .node("shop", {
+      durable: {
+        last: optional(Cents),
+        all: setOf(Cents, { atMost: 2 }),
+        rows: partialMapOf(Account, record({ cents: Cents })),
+      },
+      requests: {
+        pay: {
+          args: { account: Account, cents: Cents },
+          reply: { accepted: Cents },
+          effect(me, { account, cents }) {
+            me.last = cents;
+            me.all.add(cents);
+            me.rows.set(account, { cents });
+            me.send("bank", { type: "Pay", cents });
+            return { accepted: cents };
+          },
+        },
+      },
+    })
+    .node("bank", {
+      durable: { asked: Cents, paid: Cents, held: Cents },
+      on: {
+        Pay(me, { cents }) {
+          me.asked += cents;
+          if (cents <= REVIEW_CENTS) me.paid += cents;
+          else me.held = isBroken ? cents : me.held + cents;
+        },
+      },
+    })
+    .spec({
+      history: ["pay"],
+      invariants: {
+        addsUp: (s) => s.bank.asked === s.bank.paid + s.bank.held,
+        acceptsAll: (s) => s.history.pay.every(({ accepted, cents }) => accepted === cents),
+      },
+    });
+};
