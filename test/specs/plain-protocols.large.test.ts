@@ -48,7 +48,8 @@ const plain: readonly AnyInstance[] = [
 ];
 
 test.each(plain)("$target is verified without its variant", async (one) => {
-  expect(await check(one)).toMatchObject({
+  const result = await check(one);
+  expect(result, result.message).toMatchObject({
     verdict: "verified",
     mismatches: [],
     strength: { actionsNeverTaken: [] },

@@ -210,7 +210,9 @@ export const plainWriteAheadLog = (constants: WriteAheadLog) => {
       durable: (s) => s.phase !== "idle" || Cell.every((c) => (s.cell[c].cache ?? 0) >= s.history.acknowledged),
 
       /** An aborted or interrupted transaction has no lasting effect. */
-      onlyCommitted: (s) => s.phase !== "idle" || Cell.every((c) => !s.cell[c].cache || s.history.wanted.has(s.cell[c].cache)),
+      onlyCommitted: (s) =>
+        s.phase !== "idle" ||
+        Cell.every((c) => s.cell[c].cache === null || s.cell[c].cache === 0 || s.history.wanted.has(s.cell[c].cache)),
     },
 
     witnesses: {
