@@ -1,6 +1,7 @@
 // Names the parts of a state, and says what kind of part each one is.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { BoundError } from "../schema/bounds.ts";
+import { indexInDomain } from "../schema/domain-index.ts";
 import { formatScalar, formatSchema } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import {
@@ -141,7 +142,7 @@ export class StateLocation {
       type.values,
       `${path}[${formatScalar(type.keys, key)}]`,
       this,
-      this.names.indexOf(name),
+      this.isSparse ? -1 : indexInDomain(type.keys, key),
     );
   }
 
