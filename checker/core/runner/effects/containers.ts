@@ -245,7 +245,8 @@ class Container implements Part, ProxyHandler<object> {
     const location = this.location.at(name);
     const isLength = isList && name === "length";
     if (location === undefined && !isLength) throw this.location.createWriteError(name);
-    if (this.copiedTo !== undefined)
+    // A `push` of no elements only sets the length that the list has.
+    if (this.copiedTo !== undefined && !(isLength && value === this.#getLength()))
       throw new SpecError(
         `the effect changes ${path} after it has assigned it to ${this.copiedTo.path}. In JavaScript both would change, but the state holds a copy. To move it, give ${path} a new value. To copy it, use a spread.`,
       );

@@ -89,6 +89,13 @@ describe("the rules of the grammar of specs", () => {
     },
   );
 
+  test("agree with it when nothing is pushed to a list that was assigned elsewhere", () => {
+    const tally = new Tally();
+    const text = "{ s.node[Node.values[0]].log = s.log; s.log.push(...s.log.slice(9)); }";
+    const unanswered = compareRules(0, [{ ...ALIAS_RULES[0], text }], 0, tally);
+    expect([...tally.differences, ...unanswered]).toEqual([]);
+  });
+
   test.for(listSeeds(isLarge ? seedCount(8) : 1))(
     "leave a comparison with the copy of a listed row to the spec's own code, with seed %i",
     (seed) => {
