@@ -106,6 +106,8 @@ export interface Assumed {
   readonly takesTurns: boolean;
   readonly omitsLaterRequests?: boolean;
   readonly omitsLaterTimeouts?: boolean;
+  /** Whether a run that has met the goal beyond the bound is followed only as far as the types reach. */
+  readonly mayEndAfterRecovery?: boolean;
 }
 
 const MAX_STATES = 20_000;
@@ -176,8 +178,10 @@ export const decideRecovery = (election: Election, assumed: Assumed): Outcome =>
         starts.add(toNode(t, 0, owesIn(t, node % 2 === 1)));
 
   const product = new Map<number, Edge[]>([...starts].map((node) => [node, []]));
-  let leavesTypes = false;
+  const successors = new Map<number, number[]>();
   for (const [node, edges] of product) {
+    const targets: number[] = [];
+    successors.set(node, targets);
     const [s, turn, owes] = [getState(node), (node % 6) >> 1, node % 2 === 1];
     const owingWait = owes ? getOwingWait(s) : { mayFire: 0, pending: 3 };
     const followsRest = mayRest && (isWithin(s) || !assumed.omitsLaterTimeouts);
@@ -195,10 +199,11 @@ export const decideRecovery = (election: Election, assumed: Assumed): Outcome =>
         continue;
       const isLater = requestsEnd || (!owes && !isWithin(s));
       if (c === -2 && assumed.omitsLaterRequests && isLater) continue;
-      if (t === CEILING) leavesTypes = true;
+      if (t === CEILING) targets.push(CEILING);
       if (t === CEILING || !(mayRest || isOwed(t))) continue;
       const next = toNode(t, isTimeout ? (isOtherPending ? c + 1 : 0) : turn, owesIn(t, owes));
       if (owes && next % 2 === 1 && isOwing && mayRepeat(c)) edges.push([c, next]);
+      targets.push(next);
       if (!product.has(next)) product.set(next, []);
     }
   }
@@ -210,5 +215,12 @@ export const decideRecovery = (election: Election, assumed: Assumed): Outcome =>
     .map((loop) => loop.map(getState))
     .filter((loop) => loop.some((s) => !has(s, 2)));
   if (loops.some((loop) => loop.every(isWithin))) return "loops within";
-  return loops.length > 0 ? "loops beyond" : leavesTypes ? "leaves the types" : "recovers";
+  if (loops.length > 0) return "loops beyond";
+  const reached = new Set(starts);
+  for (const node of reached) {
+    const hasRecovered = node % 2 === 0 && !isWithin(getState(node));
+    if (node === CEILING || (hasRecovered && assumed.mayEndAfterRecovery)) continue;
+    for (const next of successors.get(node)!) reached.add(next);
+  }
+  return reached.has(CEILING) ? "leaves the types" : "recovers";
 };
