@@ -4,7 +4,7 @@ import { memoizeByObject } from "../../runner/schema/memoize.ts";
 import type { Untyped } from "../../runner/schema/schema.ts";
 import { ClosureReader, type SpecFunction } from "../captures/closures.ts";
 import { attempt } from "../project/lookups.ts";
-import { getDottedName, listChildren, type Node } from "../syntax/nodes.ts";
+import { getDottedName, listChildren, listDescendants, type Node } from "../syntax/nodes.ts";
 
 export interface Constant {
   readonly node: Node;
@@ -39,11 +39,12 @@ export const readCode = memoizeByObject((fn: SpecFunction): FunctionCode | undef
   const closure = closures.read(fn);
   if (closure === undefined || closure.syntax.usesThis) return undefined;
   const { syntax, captured } = closure;
+  const known = new Map([...captured, ...listDestructured(syntax.root, captured)]);
   const constants: Constant[] = [];
   const helpers = new Map<Node, SpecFunction>();
   const visit = (node: Node, ancestors: readonly Node[]): void => {
     const path = syntax.reads.has(findFirstName(node)) ? getDottedName(node)?.split(".") : [];
-    const value = evaluateLiterals(node) ?? lookUp(captured, path ?? []);
+    const value = evaluateLiterals(node) ?? lookUp(known, path ?? []);
     if (typeof value === "number")
       constants.push({ node, value, label: path?.at(-1) ?? String(value), ancestors });
     else if (typeof value === "function") helpers.set(node, value as SpecFunction);
@@ -60,6 +61,25 @@ export const listWithHelpers = (roots: readonly object[]): SpecFunction[] => {
     for (const helper of readCode(fn)?.helpers.values() ?? [])
       if (functions.size < roots.length + MAX_FUNCTIONS && readCode(helper)) functions.add(helper);
   return [...functions];
+};
+
+/** Lists the numbers that the function takes out of a captured object, as in `const { batch } = limits`. */
+const listDestructured = (root: Node, captured: FunctionCode["captured"]): [string, number][] => {
+  const numbers: [string, number][] = [];
+  for (const node of listDescendants(root)) {
+    if (node.type !== "VariableDeclaration" || node.kind !== "const") continue;
+    for (const { id, init } of node.declarations) {
+      const owner = init && getDottedName(init);
+      if (!owner || id.type !== "ObjectPattern") continue;
+      for (const field of id.properties) {
+        if (field.type !== "ObjectProperty" || field.computed) continue;
+        const value = lookUp(captured, `${owner}.${getDottedName(field.key)}`.split("."));
+        const name = getDottedName(field.value);
+        if (name !== undefined && typeof value === "number") numbers.push([name, value]);
+      }
+    }
+  }
+  return numbers;
 };
 
 const findFirstName = (node: Node): Node =>

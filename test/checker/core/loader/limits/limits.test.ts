@@ -22,6 +22,7 @@ const listLimits = (body: string, bounded: string[] = []) => {
 test.for([
   ["if (me.seen.size >= MAX) me.seen.clear();", 5000],
   ["if (config.seen.most < me.seen.size + 1) me.seen.clear();", 7000],
+  ["const { most } = config.seen; if (me.seen.size >= most) me.seen.clear();", 7000],
   ["const n = me.rows.keys().length; if (n === 2 ** 16) return;", 65536],
   ["const most = 3000; me.log = me.log.slice(-most);", 3000],
   ["me.log.splice(0, Math.floor(MAX / 2));", 5000],

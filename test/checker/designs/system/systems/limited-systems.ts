@@ -101,7 +101,7 @@ export const largeBatch = ({ isBroken }: Twin) => {
         flush: {
           every: 100,
           effect(me) {
-            const most = config.batch;
+            const { batch: most } = config;
             const taken = Math.min(me.queue.length, most);
             me.flushed += taken;
             me.queue = isBroken ? [] : me.queue.slice(taken);
