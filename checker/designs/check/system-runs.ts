@@ -53,10 +53,13 @@ export const checkBeyondBounds = async (
       message,
     };
   }
-  const { summary, failing, missedGoal } = value!;
+  const { summary, failing, missedGoal, omission } = value!;
   if (failing !== undefined)
     return buildResult(model, addRunFailure(toEvidence(spent), ...failing), options);
-  if (missedGoal === undefined) return { ...spent, raisedCounters: summary };
+  if (missedGoal === undefined) {
+    const sampled = { ...spent, raisedCounters: summary };
+    return omission === undefined ? sampled : addSkippedRuns(sampled, omission);
+  }
   const { name, cause } = missedGoal;
   const properties = {
     ...result.properties,
@@ -71,9 +74,13 @@ const nameSkippedRuns = ({ options }: Instance<AnySpec>, result: Result): Result
     options.init === undefined
       ? "this spec changes more of its system than handlers and properties"
       : "the instance has an init of its own; give the first values under the nodes' init";
-  const message = `the random runs beyond the bounds, because ${reason}`;
-  return { ...result, skipped: [...(result.skipped ?? []), { check: "random-runs", message }] };
+  return addSkippedRuns(result, `the random runs beyond the bounds, because ${reason}`);
 };
+
+const addSkippedRuns = (result: Result, message: string): Result => ({
+  ...result,
+  skipped: [...(result.skipped ?? []), { check: "random-runs", message }],
+});
 
 /** What was proved within the bounds stays proved, and the counts stay those of that search. */
 const toEvidence = (result: Result): Evidence => {

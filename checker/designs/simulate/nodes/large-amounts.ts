@@ -9,35 +9,49 @@ import {
   listLargeArguments,
   MAX_USUAL_ARGUMENT,
 } from "../../../core/model/definition/large-arguments.ts";
-import { MAX_CONSTANT } from "../../../core/model/definition/wide-types.ts";
+import { listNestedTypes, MAX_CONSTANT } from "../../../core/model/definition/wide-types.ts";
+import type { Untyped } from "../../../core/runner/schema/schema.ts";
 import { readHandlerCode } from "./code-numbers.ts";
 
 const MAX_AMOUNTS = 4;
 
-/** Returns each such constant and the number after it. */
-export const listLargeAmounts = (system: SystemDefinition): number[] => {
+export interface LargeAmounts {
+  /** Each such constant, and the number after it. */
+  readonly amounts: readonly number[];
+  /** Says which constants are left out, and why. */
+  readonly omission?: string | undefined;
+}
+
+export const findLargeAmounts = (system: SystemDefinition): LargeAmounts => {
   const tried = listLargeArguments(system);
-  if (tried.length === 0) return [];
+  if (tried.length === 0) return { amounts: [] };
   const code = readHandlerCode(system).functions.flatMap(
     (fn) => readCode(fn as SpecFunction) ?? [],
   );
-  if (code.some((one) => mayCountToArgument(one, system))) return [];
-  const amounts = code
+  const numbers = code
     .flatMap(({ constants }) => constants)
     .filter(({ ancestors: [parent] }) => !readsClock(parent))
-    .map(({ value }) => value)
-    .filter(
-      (n) =>
-        Number.isInteger(n) && n >= MAX_USUAL_ARGUMENT && n <= MAX_CONSTANT && !tried.includes(n),
-    );
-  return [...new Set(amounts)].slice(0, MAX_AMOUNTS).flatMap((amount) => [amount, amount + 1]);
+    .map(({ value }) => value);
+  const large = [...new Set(numbers)].filter(
+    (n) =>
+      Number.isInteger(n) && n >= MAX_USUAL_ARGUMENT && n <= MAX_CONSTANT && !tried.includes(n),
+  );
+  const mayLoop = code.some((one) => mayCountToArgument(one, system));
+  const count = mayLoop ? 0 : MAX_AMOUNTS;
+  const amounts = large.slice(0, count).flatMap((amount) => [amount, amount + 1]);
+  if (large.length <= count) return { amounts };
+  const reason = mayLoop
+    ? "a handler counts up to an argument"
+    : `they try only ${MAX_AMOUNTS} large numbers`;
+  const omitted = large.slice(count).join(" or ");
+  return { amounts, omission: `the runs with ${omitted} as an argument, because ${reason}` };
 };
 
 /** A loop such as `for (let i = 0; i < amount; i++)` would take too long with these arguments. */
 const mayCountToArgument = ({ root }: FunctionCode, { kinds }: SystemDefinition): boolean => {
-  const names = kinds.flatMap(({ requests }) =>
-    Object.values(requests).flatMap(({ args = {} }) => Object.keys(args)),
-  );
+  const names = kinds
+    .flatMap(({ requests }) => Object.values(requests))
+    .flatMap(({ args = {} }) => Object.keys(args).filter((name) => hasCounter(args[name])));
   const isArgument = (node: Node) => node.type === "Identifier" && names.includes(node.name);
   return listDescendants(root)
     .flatMap(listCounts)
@@ -52,3 +66,6 @@ const listCounts = (node: Node): Node[] => {
   const repeats = isCalled && /^Array\b|\.(?:repeat|padStart|padEnd)$/.test(getText(node.callee));
   return repeats ? node.arguments : [];
 };
+
+const hasCounter = (type: Untyped): boolean =>
+  listNestedTypes(type).some(({ bound }) => bound !== undefined);

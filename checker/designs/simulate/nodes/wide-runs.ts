@@ -19,7 +19,7 @@ import type { RunStep } from "../../../core/trace/reconstruct-run.ts";
 import { type ClimbPlan, Climbs } from "../counters/climb.ts";
 import { shortenRun } from "../counters/shorten-run.ts";
 import { type BurstFindings, Bursts } from "./bursts.ts";
-import { listLargeAmounts } from "./large-amounts.ts";
+import { findLargeAmounts } from "./large-amounts.ts";
 import { tryLargeNumbers } from "./large-numbers.ts";
 import { Outages } from "./outages.ts";
 import { repeatOnRealNodes } from "./real-nodes.ts";
@@ -34,6 +34,8 @@ const TRIAL_POINTS = [4, 12, 2, 30];
 
 export interface WideOutcome extends BurstFindings {
   readonly summary: RaisedCounters;
+  /** Says which runs were left out, and why. */
+  readonly omission?: string | undefined;
 }
 
 /**
@@ -70,7 +72,7 @@ function* takeRuns(
 ): Generator<void, WideOutcome> {
   const buildWideModel = (keys: number) => buildInRoom(getRoomForKeys(keys));
   const system = findWrittenSystem(declared)!;
-  const amounts = listLargeAmounts(system);
+  const { amounts, omission } = findLargeAmounts(system);
   const model = buildInRoom({ ...WIDE_ROOM, ...(amounts.length > 0 && { amounts }) });
   const fields = listGrowingFields(model, declared);
   const starts: RunStep[][] = [];
@@ -105,7 +107,11 @@ function* takeRuns(
     tryLargeNumbers(system, () => repeatOnRealNodes(model, system, start, Infinity));
     yield;
   }
-  return { ...findings, summary: [bursts.summary, outages.summary].reduce(addRuns, summary) };
+  return {
+    ...findings,
+    omission,
+    summary: [bursts.summary, outages.summary].reduce(addRuns, summary),
+  };
 }
 
 const addRuns = (

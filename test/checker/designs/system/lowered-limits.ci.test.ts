@@ -1,6 +1,16 @@
 // The runs that lower a system's limits, or pass its large amounts, because no other run reaches them.
 import { describe, expect, test } from "vitest";
-import { type AnySpec, check, instance, replay, resultText } from "../../../../checker/index.ts";
+import {
+  type AnySpec,
+  check,
+  counter,
+  instance,
+  listOf,
+  opaque,
+  replay,
+  resultText,
+  system,
+} from "../../../../checker/index.ts";
 import type { Twin } from "./systems/growing-systems.ts";
 import * as limitedSystems from "./systems/limited-systems.ts";
 
@@ -40,4 +50,32 @@ test("a worker that gives up after 500 tries is no pass, unlike one that only st
   expect(broken.message).toContain("with the handlers' limit 500 lowered to 12");
   const correct = await check(createTwin("manyRetries", false), options);
   expect(correct.verdict, resultText(correct)).toBe("verified");
+});
+
+const bulkOrders = ({ countsUp }: { countsUp: boolean }) =>
+  system({ name: "bulk-orders" })
+    .node("shop", {
+      durable: { sold: counter(2) },
+      requests: {
+        buy: {
+          args: { seats: counter(2), tags: listOf(opaque("tag", 1), { atMost: 1 }) },
+          guard: (_, { seats }) => seats <= 1_000_000,
+          effect: countsUp
+            ? (me, { seats }) => {
+                for (let i = 0; i < Math.min(seats, 2); i++) me.sold = i;
+              }
+            : (me, { tags }) => {
+                for (let i = 0; i < Math.min(tags.length, 2); i++) me.sold = i;
+              },
+        },
+      },
+    })
+    .spec({ invariants: { staysSmall: (s) => s.shop.sold < 2 } });
+
+test("a pass names the amount that it leaves out for a loop up to a counter, but a loop over a list needs none left out", async () => {
+  const counting = await check(instance(bulkOrders, { countsUp: true }));
+  expect(resultText(counting)).toContain("the runs with 1000000 as an argument");
+  const listing = await check(instance(bulkOrders, { countsUp: false }));
+  expect(listing.verdict, resultText(listing)).toBe("verified");
+  expect(listing.skipped?.map(({ check }) => check) ?? []).not.toContain("random-runs");
 });
