@@ -95,11 +95,11 @@ const wideTimes = z
 
 type Answer = { type: "value"; value: string | null; version: number; expires?: number };
 
-const readKey = (store: Store, key: string, now?: number): Answer => {
-  const { value, version, expires } = findKey(store, toStoredKey(key)) ?? {
-    value: null,
-    version: 0,
-  };
+const readKey = (store: Store, key: string, now?: number): Answer =>
+  readStoredKey(store, toStoredKey(key), now);
+
+const readStoredKey = (store: Store, name: string, now: number | undefined): Answer => {
+  const { value, version, expires } = findKey(store, name) ?? { value: null, version: 0 };
   if (expires === undefined) return { type: "value", value, version };
   return Number(expires) <= getTime(store, now)
     ? { type: "value", value: null, version: 0 }
@@ -245,15 +245,16 @@ export const keyValue = replicated({
         : { ...before, type: "different" };
     },
     list: (store, { prefix, after, most, now }) => {
-      const isListed = (key: string) =>
-        key > after && key.startsWith(prefix) && readKey(store, key, now).value !== null;
+      const isListed = (key: string, name = key) =>
+        key > after && key.startsWith(prefix) && readStoredKey(store, name, now).value !== null;
       const keys: string[] = [];
       for (const [name] of getKeys(store).byName(after > prefix ? after : prefix)) {
         if (keys.length === most || !name.startsWith(prefix)) break;
         if (fromStoredKey(name) !== RESERVED && isListed(name)) keys.push(name);
       }
-      // The reserved key is stored under another name, and so is out of order.
-      return toPage(isListed(RESERVED) ? [...keys, RESERVED].sort().slice(0, most) : keys);
+      // The reserved key is stored under another name, and so is out of order. `run` stores a name as it is given.
+      const hasReserved = isListed(RESERVED, toStoredKey(RESERVED)) || isListed(RESERVED);
+      return toPage(hasReserved ? [...keys, RESERVED].sort().slice(0, most) : keys);
     },
     run: (store, { calls, whole, watched, watching = [], wideTimes, now, rewind }) => {
       beginWrite(store, now, rewind);

@@ -80,6 +80,11 @@ test.for(listSeeds(20))(
   },
 );
 
+test("the key __proto__ is listed if a call of run has set it", async () => {
+  const store = createStore(["A", "__proto__", "a"]);
+  expect((await store.list({}, () => {})).keys).toEqual(["A", "__proto__", "a"]);
+});
+
 test("keys that expire together during a list are all missing, although nobody writes", async () => {
   const store = createStore(nameKeys(1_500));
   store.run(["SET", "a", "", "PX", "10"], ["SET", "z", "", "PX", "10"]);
