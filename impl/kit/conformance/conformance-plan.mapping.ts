@@ -103,7 +103,7 @@ export interface ConformanceSetup<
   /** With `view`: the names that stand for each kind of id in order, as in `{ node: ["a", "b"] }`. */
   readonly names?: Readonly<Record<string, readonly string[]>>;
   /** Gives the spec's state from the nodes' disks, memory and replies, as in a table. */
-  view?(cluster: SetupViewInput<NoInfer<P>>): TableView<NoInfer<D>["state"]>;
+  view?(cluster: SetupViewInput<NoInfer<P>>): NoInfer<TableView<D["state"]>>;
   /**
    * With `view`: follows the nodes' messages in the spec's own handlers. It gives the spec's form of
    * a message: `(m) => m` if the two agree, a list for a batch, or undefined for one that the spec
